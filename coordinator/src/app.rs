@@ -13,6 +13,7 @@ mod maintenance;
 mod session_store;
 #[cfg(test)]
 mod tests;
+mod upgrade_finisher;
 
 use std::{
     net::SocketAddr,
@@ -44,7 +45,7 @@ use store::{
     protected_files::ProtectedFiles,
 };
 
-use self::{leader_tasks::LeaderTasks, maintenance::Maintenance};
+use self::{leader_tasks::LeaderTasks, maintenance::Maintenance, upgrade_finisher::UpgradeFinisher};
 use crate::{
     config::{self, CoordinatorSettings},
     data_dir::{founding_file, members_file::MembersFile},
@@ -201,7 +202,7 @@ struct Core {
     certificates: OwnCertificates,
 }
 
-/// Starts the maintenance and boot-time tasks. Returns once their first steps have made the state ready to serve.
+/// Starts the tasks for maintenance, the boot time and an upgrade's finish. Returns once their first steps have made the state ready to serve.
 async fn start_maintenance(core: &Core, data: &Path, tasks: &Tasks) {
     let maintenance = Maintenance {
         centre: core.centre.clone(),
@@ -221,6 +222,13 @@ async fn start_maintenance(core: &Core, data: &Path, tasks: &Tasks) {
     .await;
     tasks.spawn("boot-time", watch.run(tasks.child_token()));
     tasks.spawn("own-duties", maintenance.run(tasks.child_token()));
+    let finisher = UpgradeFinisher {
+        centre: core.centre.clone(),
+        cluster_key: core.cluster_key.clone(),
+        data: data.to_owned(),
+        stop: tasks.child_token(),
+    };
+    tasks.spawn("upgrade-finisher", finisher.run());
 }
 
 /// Starts serving: first the link, then the ops API and the console. Also starts the backup and the remaining

@@ -81,9 +81,6 @@ struct Shared {
     readiness: Mutex<Readiness>,
     /// The path of the marker file that exists if the centre has removed this node.
     left: PathBuf,
-    /// The path of a marker file. It exists once the whole feed was fetched by a version that understands
-    /// `Document::Gate` (what a node needs to serve a sitting).
-    knows_gates: PathBuf,
 }
 
 #[derive(Debug)]
@@ -152,7 +149,6 @@ impl Feed {
         let lapsed = Lapsed::open(&feed).map_err(failed)?;
         let amendments = Amendments::open(&feed, &documents).map_err(failed)?;
         let unlocked = Unlocked::open(&feed).map_err(failed)?;
-        let knows_gates = feed.join("gates");
         let left = feed.join("removed");
         let blobs = Blobs::open(&blobs).map_err(|source| FeedError::File { path: blobs, source })?;
         let disk = Disk {
@@ -184,7 +180,6 @@ impl Feed {
                 catalogue: RwLock::new(Arc::new(catalogue)),
                 readiness: Mutex::default(),
                 left,
-                knows_gates,
             }),
         })
     }
@@ -415,24 +410,6 @@ impl Feed {
 
     fn disk(&self) -> MutexGuard<'_, Disk> {
         self.shared.disk.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    /// Returns the revision from which to follow the feed. If the centre sends `Document::Gate` (`sends_gates`), the
-    /// whole feed is requested once, because an older version of this program may have skipped those documents.
-    fn follow_from(&self, sends_gates: bool) -> Revision {
-        if sends_gates && !self.shared.knows_gates.exists() {
-            return Revision(0);
-        }
-        self.catalogue().revision
-    }
-
-    /// Records that the whole feed has been stored, including its `Document::Gate` documents, so that it is not
-    /// requested again. Blocks on the disk.
-    fn caught_up_with_gates(&self) -> io::Result<()> {
-        if self.shared.knows_gates.exists() {
-            return Ok(());
-        }
-        store::whole_file::mark(&self.shared.knows_gates)
     }
 
     /// Returns the hashes of the papers that were announced and have not arrived yet. Those of examiners' tests come

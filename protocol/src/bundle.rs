@@ -11,10 +11,10 @@
 //!          4  n  AES-256-GCM under the file's key: ciphertext, then the 16-byte tag
 //!          .. 64 Ed25519 by the cluster over: context, BLAKE3 of the head, the piece's index (4), BLAKE3 of its n bytes
 //! ```
-//! The documents come first, in the order of their revisions. Each is the link version that introduced its kind (2
-//! bytes), followed by a [`FeedEntry`]. A document of an examiner's test has link version 16 and the byte 255 before
-//! its entry, so that older nodes skip it. The sealed papers follow. Every recipient knows the file's key and could
-//! forge a ciphertext, so each piece is also signed.
+//! The documents come first, each a [`FeedEntry`], in the order of their revisions. The sealed papers follow. Every
+//! recipient knows the file's key and could forge a ciphertext, so each piece is also signed.
+//!
+//! In format 1, which 0.8.0 and earlier versions wrote, two bytes precede each entry, and for a test also the byte 255.
 
 mod cipher;
 mod reader;
@@ -40,16 +40,13 @@ pub use writer::{Secrets, Snapshot, write, write_with};
 
 /// The first bytes of every bundle, in every format version.
 pub const MAGIC: &str = "PKB";
-const VERSION: u8 = 1;
+/// Rises with each version of the link, so that an older node refuses a newer bundle.
+const VERSION: u8 = 2;
 const HEAD_CONTEXT: &[u8] = b"pariksha bundle head v1\0";
 const PIECE_CONTEXT: &[u8] = b"pariksha bundle piece v1\0";
 const SIGNATURE_BYTES: usize = 64;
 const TAG_BYTES: usize = 16;
 const LENGTH_BYTES: usize = 4;
-
-/// Precedes each document of an examiner's test. No varint begins with this byte, so an older node cannot decode the
-/// document, and never takes the test for an exam of the board.
-const TEST_MARK: &[u8] = &[0xff];
 
 /// The maximum size of the head. It has room for all the nodes that a cluster may have.
 pub const HEAD_BYTES_MAX: usize = 256 * 1024;
@@ -113,8 +110,6 @@ pub struct Recipient {
 pub enum Part {
     /// A document of the feed.
     Document(Box<FeedEntry>),
-    /// A document of a kind that a later version added. It is skipped, as it would be over a link.
-    Unknown,
     /// A sealed paper.
     Paper(Bytes),
 }

@@ -33,48 +33,6 @@ use crate::{
     zone::Zone,
 };
 
-/// The first link version in which a node reads [`Document::Gate`], [`Document::Check`] and [`Document::Withdrawal`],
-/// and a coordinator accepts [`crate::wire::centre::Up::NotReady`].
-pub const GATES_SINCE: u16 = 3;
-
-/// The first link version in which a node reads [`Document::FormerKeys`], and a coordinator accepts
-/// [`crate::wire::centre::Open::Move`].
-pub const FORMER_KEYS_SINCE: u16 = 5;
-
-/// The first link version in which a node reads [`Document::Authorities`], [`Document::Reopenings`] and
-/// [`Document::Needs`], and a coordinator accepts [`crate::wire::centre::Open::Certificates`].
-pub const AUTHORITIES_SINCE: u16 = 6;
-
-/// The first link version in which a node reads [`Document::WebCertificates`] and answers
-/// [`crate::wire::peer::Open::Look`] and [`crate::wire::peer::Open::Drill`], and a coordinator accepts
-/// [`crate::wire::centre::Open::WebRequest`].
-pub const WEB_SINCE: u16 = 7;
-
-/// The first link version in which a node reads [`crate::wire::centre::FeedMessage::AsOf`] and answers
-/// [`crate::wire::peer::Open::Bundle`].
-pub const BUNDLES_SINCE: u16 = 8;
-
-/// The first link version in which a node reads [`Document::Amendment`], [`Document::Replacement`] and
-/// [`Document::TelephoneKey`], and a coordinator accepts [`crate::wire::centre::Open::LostChange`].
-pub const AMENDMENTS_SINCE: u16 = 11;
-
-/// The first link version in which a node reads [`Document::Seats`], [`Document::Choices`] and
-/// [`Document::ElectivePaper`], and serves the hall page.
-pub const HALLS_SINCE: u16 = 12;
-
-/// The first link version in which a node reads the documents from [`Document::Entrants`] to [`Document::Lock`].
-pub const EXAMS_SINCE: u16 = 13;
-
-/// The first link version in which a node reads [`Document::Languages`].
-pub const LANGUAGES_SINCE: u16 = 14;
-
-/// The first link version in which a node reads [`Document::Test`] and [`Document::RetiredTests`]. An older node gets no
-/// document of an examiner's test.
-pub const TESTS_SINCE: u16 = 16;
-
-/// The first link version in which a node reads [`Document::Zone`].
-pub const ZONE_SINCE: u16 = 16;
-
 /// A document with its revision in the feed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FeedEntry {
@@ -111,10 +69,8 @@ impl HeldDocument {
     }
 }
 
-/// A document of the feed. The variant's number is its tag on disk and on the wire. [`Self::since`] returns the first
-/// link version on which each kind is sent.
-///
-/// Part of the wire protocol: any release may add variants.
+/// A document of the feed. The variant's number is its tag on disk and on the wire.
+/// Nodes store documents, so a kind that is no longer sent must still be decoded.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Document {
@@ -130,40 +86,35 @@ pub enum Document {
     Paper(PaperNotice) = 4,
     /// The key of a released paper.
     Release(Release) = 5,
-    /// The hashes of the data that a node must have, and the program versions that may serve a sitting. Sent since link
-    /// version [`GATES_SINCE`].
+    /// The hashes of the data that a node must have, and the program versions that may serve a sitting.
     Gate(SittingGate) = 6,
     /// The check value by which a node recognises a paper's key.
     Check(KeyCheck) = 7,
     /// A paper that must not be sat any more.
     Withdrawal(Withdrawal) = 8,
-    /// The previous keys for sealing candidates' tokens. Sent since link version [`FORMER_KEYS_SINCE`].
+    /// The previous keys for sealing candidates' tokens.
     FormerKeys(FormerTokenKeys) = 9,
-    /// The CA certificates, in PEM, that members must trust after the cluster's CA was replaced. Sent since link
-    /// version [`AUTHORITIES_SINCE`].
+    /// The CA certificates, in PEM, that members must trust after the cluster's CA was replaced.
     Authorities(String) = 10,
     /// The attempts at this site that the centre has ordered to be reopened.
     Reopenings(Vec<Reopening>) = 11,
     /// The accommodations of the candidates on one page of the roster.
     Needs(NeedsPage) = 12,
-    /// The browser-trusted certificate chain of each of the site's nodes that has one, in PEM. Sent since link version
-    /// [`WEB_SINCE`].
+    /// The browser-trusted certificate chain of each of the site's nodes that has one, in PEM.
     WebCertificates(Vec<(NodeId, String)>) = 13,
-    /// The board's changes to a sitting at this site. Sent since link version [`AMENDMENTS_SINCE`].
+    /// The board's changes to a sitting at this site.
     Amendment(SittingAmendment) = 14,
-    /// A reserve or a resit. It is not sent as a [`Document::Sitting`], because an older node would offer that to
-    /// everybody.
+    /// A reserve or a resit, which only some candidates are offered.
     Replacement(Sitting, Replacement) = 15,
     /// The secret with which this site checks [telephone codes](crate::telephone) and hall codes.
     TelephoneKey(Hash) = 16,
-    /// The halls and seats of the candidates on one page of the roster. Sent since link version [`HALLS_SINCE`].
+    /// The halls and seats of the candidates on one page of the roster.
     Seats(SeatsPage) = 17,
     /// The mediums and electives of the candidates on one page of the roster.
     Choices(ChoicesPage) = 18,
-    /// A sealed paper with electives. It is not sent as a [`Document::Paper`], because an older node would give every
-    /// candidate all its items.
+    /// A sealed paper with electives.
     ElectivePaper(PaperNotice, ElectiveItems) = 19,
-    /// A page of an exam's candidates at this site. Sent since link version [`EXAMS_SINCE`].
+    /// A page of an exam's candidates at this site.
     Entrants(EntrantsPage) = 20,
     /// An exam's title.
     ExamTitle(ExamId, String) = 21,
@@ -177,20 +128,17 @@ pub enum Document {
     Retired(Retired) = 25,
     /// Whether an exam needs locked computers.
     Lock(ExamLock) = 26,
-    /// The codes of the languages in which a sealed paper is complete. Sent since link version [`LANGUAGES_SINCE`].
+    /// The codes of the languages in which a sealed paper is complete.
     Languages(PaperRef, Vec<String>) = 27,
-    /// Marks an exam as a test. If the test is walled, this has a lower revision than all its other documents. Sent
-    /// since link version [`TESTS_SINCE`].
+    /// Marks an exam as a test. If the test is walled, this has a lower revision than all its other documents.
     Test(ExamId, TestNotice) = 28,
     /// The rule by which a node finds the tests that it no longer needs.
     RetiredTests(RetiredTests) = 29,
-    /// The installation's time zone. A node without this document uses India's. Sent since link version [`ZONE_SINCE`].
+    /// The installation's time zone. A node without this document uses India's.
     Zone(Zone) = 30,
 }
 
 /// The identity of a document. A newer document replaces an older one with the same key.
-///
-/// Part of the wire protocol: any release may add variants.
 #[numbered]
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum DocumentKey {
@@ -287,39 +235,6 @@ impl Document {
             Self::Test(exam, _) => DocumentKey::Test(*exam),
             Self::RetiredTests(_) => DocumentKey::RetiredTests,
             Self::Zone(_) => DocumentKey::Zone,
-        }
-    }
-
-    /// Returns whether nodes with a link version below [`GATES_SINCE`] can read this document.
-    pub fn is_old(&self) -> bool {
-        self.since() < GATES_SINCE
-    }
-
-    /// Returns the first link version in which nodes can read this kind of document.
-    pub fn since(&self) -> u16 {
-        match self {
-            Self::District(_)
-            | Self::Directory(_)
-            | Self::Roster(_)
-            | Self::Sitting(_)
-            | Self::Paper(_)
-            | Self::Release(_) => 1,
-            Self::Gate(_) | Self::Check(_) | Self::Withdrawal(_) => GATES_SINCE,
-            Self::FormerKeys(_) => FORMER_KEYS_SINCE,
-            Self::Authorities(_) | Self::Reopenings(_) | Self::Needs(_) => AUTHORITIES_SINCE,
-            Self::WebCertificates(_) => WEB_SINCE,
-            Self::Amendment(_) | Self::Replacement(..) | Self::TelephoneKey(_) => AMENDMENTS_SINCE,
-            Self::Seats(_) | Self::Choices(_) | Self::ElectivePaper(..) => HALLS_SINCE,
-            Self::Entrants(_)
-            | Self::ExamTitle(..)
-            | Self::Edition(_)
-            | Self::HallCodes(_)
-            | Self::Site(_)
-            | Self::Retired(_)
-            | Self::Lock(_) => EXAMS_SINCE,
-            Self::Languages(..) => LANGUAGES_SINCE,
-            Self::Test(..) | Self::RetiredTests(_) => TESTS_SINCE,
-            Self::Zone(_) => ZONE_SINCE,
         }
     }
 

@@ -2,17 +2,13 @@
 //!
 //! A restore or a recovery continues from an earlier state, while the machines that it replaces may come back and
 //! continue too. Raft indexes are comparable only within one history, so backups and nodes keep the histories apart by
-//! their ids.
+//! their ids. A coordinator sends its [`History`] to each node that connects, as the only message of a stream that it opens.
 
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
 use crate::time::Instant;
-
-/// The first link version in which a coordinator sends its [`History`] to each node that connects, as the only message
-/// of a stream that the coordinator opens. An older coordinator counts as having the first history.
-pub const HISTORY_SINCE: u16 = 16;
 
 /// The maximum number of replaced histories that one history lists.
 pub const REPLACED_MAX: usize = 1_000;

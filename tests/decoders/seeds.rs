@@ -8,7 +8,7 @@ use protocol::{
     hash::Hash,
     ids::{
         AttemptKey, CandidateId, DeviceTag, GrantId, Incarnation, ItemNo, LogId, NodeId, OptionId, PaperId,
-        PaperRef, PaperVersion, ResponseSeq, Revision, Sequence, SittingId,
+        PaperRef, PaperVersion, ResponseSeq, Sequence, SittingId,
     },
     record::{Event, HandedInAnswer, HandedInPart, Record, Submission, SubmittedBy},
     response::Response,
@@ -143,7 +143,7 @@ fn wires() -> Vec<Vec<u8>> {
     let frame = frame(events());
     let mark = Watermark::after(&frame);
     vec![
-        encoded(&centre::Open::Feed { after: Revision(3) }),
+        encoded(&centre::Open::Follow(Vec::new())),
         encoded(&centre::Up::Logs(vec![LOG])),
         encoded(&centre::Up::Frames {
             log: LOG,

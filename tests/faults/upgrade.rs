@@ -1,11 +1,13 @@
 //! A system that a released version set up is upgraded machine by machine while people sit, goes back, and forward again.
-//!
-//! Known gap: no test has the hall page, or a paper with electives, beside a node older than 0.4.0.
 
 mod exam_day;
-mod old_clients;
 
-use std::{collections::BTreeMap, path::Path, process::Stdio, sync::Arc};
+use std::{
+    collections::BTreeMap,
+    path::{Path, PathBuf},
+    process::Stdio,
+    sync::Arc,
+};
 
 use anyhow::{Context, ensure};
 use local::demo::plan::NodePlan;
@@ -29,9 +31,6 @@ const TURNS: [&[&str]; 5] = [
     &["mumbai-1", "pune-1", "nashik-1"],
     &["mumbai-2", "nagpur-1", "aurangabad-1"],
 ];
-
-/// Of one of Mumbai's candidates.
-const NEEDS: &str = "number,needs\n100001,scribe\n";
 
 /// The processes that took the place of the system's own.
 struct Machines<'a> {
@@ -147,178 +146,33 @@ async fn begin(released: &Path) -> anyhow::Result<(Campaign, Vec<crowd::SignIn>)
     ))
 }
 
-/// A node of the released version follows the roster past needs that it cannot read, and gets them once it is upgraded.
-async fn needs_wait_for_an_old_node(mut machines: Machines<'_>, released: &Path) -> anyhow::Result<()> {
-    let cluster = machines.cluster;
-    let operator = cluster.nodes_of("mumbai")[1].operator;
-    let says = async |path: &str, words: &str| {
-        eventually(words, PATIENCE, || async {
-            let said = async {
-                local::teacher::Client::http(None)?
-                    .get(format!("http://{operator}/{path}"))
-                    .send()
-                    .await?
-                    .text()
-                    .await
-            };
-            let said = said.await.map_err(|error| error.to_string())?;
-            said.contains(words).then_some(()).ok_or(said)
-        })
-        .await
-    };
-    machines.change(&["mumbai-2"], released).await?;
-    let ninth = "number,name,district,access_code\n100009,Om,mumbai,ABCD-EFGH-JKLM-NPQR\n";
-    for roster in [NEEDS, ninth] {
-        let file = cluster.file("change.csv", roster)?;
-        cluster.ctl_with_retry(&["roster", "import", &file]).await?;
-    }
-    says("status", r#""known":9"#).await?;
-    machines.change(&["mumbai-2"], pariksha()).await?;
-    says("needs", "scribe").await
-}
-
-/// It must not take an exam's sitting for one without a batch. It says why it is not ready, and serves the exam once it is upgraded.
-async fn an_old_node_admits_nobody_to_an_exam(
-    mut machines: Machines<'_>,
-    released: &Path,
-) -> anyhow::Result<()> {
-    let (cluster, code) = (machines.cluster, "ABCD-EFGH-JKLM-NPQR");
-    machines.change(&["mumbai-2"], released).await?;
-    let node = &cluster.nodes_of("mumbai")[1];
-    let list = |number| {
-        cluster.file(
-            "list.csv",
-            format!("number,name,district,access_code\n{number},Om,mumbai,{code}\n"),
-        )
-    };
-    cluster.ctl(&["roster", "import", &list(8)?]).await?;
-    cluster.ctl(&["exam", "create", "tet", "--title", "TET"]).await?;
-    cluster
-        .ctl(&["roster", "import", &list(9)?, "--exam", "tet"])
-        .await?;
-    let paper = crowd::import_paper(cluster, "exam.csv", &Exam::made(3).csv).await?;
-    let plan = format!(
-        "sitting create --exam tet --paper {paper} --title Exam --opens +10h --closes +1h --duration 60m"
-    );
-    let sitting = cluster.ctl(&plan.split(' ').collect::<Vec<_>>()).await?["id"].clone();
-    eventually("the old node says why it is not ready", PATIENCE, || async {
-        let reasons = cluster
-            .node_status(node)
-            .await
-            .map_err(|error| error.to_string())?["reasons"]
-            .to_string();
-        reasons
-            .contains("0.5.0 or newer is required")
-            .then_some(())
-            .ok_or(reasons)
-    })
-    .await?;
-    let url = format!("http://localhost:{}", node.plain.port());
-    let sees_it = async |number| {
-        let sign_in = crowd::SignIn {
-            candidate: protocol::ids::CandidateId(number),
-            code: code.into(),
-            district: "mumbai".into(),
-        };
-        let sittings = crowd::signed_in_at(&url, &sign_in).await?.sittings().await?;
-        anyhow::Ok(sittings.iter().any(|one| sitting == one.id.0))
-    };
-    ensure!(!sees_it(8).await?);
-    machines.change(&["mumbai-2"], pariksha()).await?;
-    ensure!(sees_it(9).await? && !sees_it(8).await?);
-    Ok(())
-}
-
-/// A system after [`roll`].
-struct Rolled {
-    /// Its processes, all of today's program. They end before their folder is removed.
-    running: BTreeMap<&'static str, Child>,
-    campaign: Campaign,
-}
-
-/// Exams came with format 4, so only an older release shows that they wait for an upgrade.
-#[tokio::test(flavor = "multi_thread")]
-async fn exams_wait_for_the_upgrade_from_format_3() -> anyhow::Result<()> {
-    let folder = tempfile::tempdir()?;
-    let Some(released) = Release::Format3.unpack(folder.path())? else {
-        return Ok(());
-    };
-    let mut cluster = Cluster::whole().program(&released).start().await?;
-    let mut machines = Machines::new(&cluster);
-    for names in TURNS {
-        machines.change(names, pariksha()).await?;
-    }
-    let running = machines.running;
-    cluster.program.clone_from(pariksha());
-    let cluster = &cluster;
-    cluster.takes_commands().await?;
-    let early = cluster.ctl(&["exam", "create", "tet", "--title", "TET"]).await;
-    ensure!(format!("{early:?}").contains("upgrade finish"), "{early:?}");
-    cluster.ctl_with_retry(&["upgrade", "finish"]).await?;
-    an_old_node_admits_nobody_to_an_exam(
-        Machines {
-            running,
-            ..Machines::new(cluster)
-        },
-        &released,
-    )
-    .await
-}
-
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow: tests/run full"]
 async fn rolling_upgrade_from_format_3() -> anyhow::Result<()> {
-    let folder = tempfile::tempdir()?;
-    let Some(released) = Release::Format3.unpack(folder.path())? else {
-        return Ok(());
-    };
-    let Rolled { campaign, running } = roll(&released, async |_| Ok(())).await?;
-    let cluster = &campaign.cluster;
-    an_old_node_admits_nobody_to_an_exam(
-        Machines {
-            running,
-            ..Machines::new(cluster)
-        },
-        &released,
-    )
-    .await
+    Box::pin(roll(Release::Format3)).await
 }
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow: tests/run full"]
 async fn rolling_upgrade_from_format_1() -> anyhow::Result<()> {
-    let folder = tempfile::tempdir()?;
-    let Some(released) = Release::Format1.unpack(folder.path())? else {
-        return Ok(());
-    };
-    let needs_are_refused = async |cluster: &Cluster| {
-        ensure!(cluster.ctl(&["upgrade", "show"]).await?["finished"] == false);
-        let early = cluster
-            .ctl(&["roster", "import", &cluster.file("needs.csv", NEEDS)?])
-            .await;
-        ensure!(format!("{early:?}").contains("upgrade finish"), "{early:?}");
-        Ok(())
-    };
-    let Rolled { campaign, running } = roll(&released, needs_are_refused).await?;
-    let cluster = &campaign.cluster;
-    needs_wait_for_an_old_node(
-        Machines {
-            running,
-            ..Machines::new(cluster)
-        },
-        &released,
-    )
-    .await
+    Box::pin(roll(Release::Format1)).await
+}
+
+/// The file that `upgrade` keeps at the last coordinator while it tries a version. The upgrade does not finish while it is there.
+fn trial_marker(cluster: &Cluster) -> PathBuf {
+    cluster.path("coordinator-3").join("on-trial")
 }
 
 /// Forward, back and forward again during an exam. Then the upgrade is finished, and the oracle judges.
-async fn roll(
-    released: &Path,
-    before_finish: impl AsyncFnOnce(&Cluster) -> anyhow::Result<()>,
-) -> anyhow::Result<Rolled> {
+async fn roll(release: Release) -> anyhow::Result<()> {
+    let folder = tempfile::tempdir()?;
+    let Some(released) = &release.unpack(folder.path())? else {
+        return Ok(());
+    };
     let (mut campaign, later) = begin(released).await?;
     let mut machines = Machines::new(&campaign.cluster);
     let (cluster, second) = (machines.cluster, Arc::new(Exam::made(9)));
+    std::fs::write(trial_marker(cluster), "")?;
     let sitting = campaign.sit();
     let (mut in_the_middle, mut of_nashik) = (None, crowd::Memories::new());
     for (round, program) in (0..).zip([pariksha(), released, pariksha()]) {
@@ -350,13 +204,12 @@ async fn roll(
         }
     }
     let memories = campaign.finish(sitting).await?;
-    let running = machines.running;
+    let _running = machines.running;
     campaign.cluster.program.clone_from(pariksha());
     let cluster = &campaign.cluster;
-    before_finish(cluster).await?;
+    std::fs::remove_file(trial_marker(cluster))?;
     cluster.ctl_with_retry(&["upgrade", "finish"]).await?;
     let counts = oracle::judge(cluster, &second, &of_nashik, in_the_middle.context("released")?).await?;
     println!("the paper that was released in the middle: {counts}");
-    campaign.judge(&memories, 27, "").await?;
-    Ok(Rolled { running, campaign })
+    campaign.judge(&memories, 27, "").await
 }

@@ -194,7 +194,6 @@ async function onePcIsUpgradedFrom(release) {
   await packageReleased(release);
   const pc = college.pc = await Machine.fresh("old-pc", process.argv.includes("--one-pc") ? "bookworm" : "trixie", 106, { share: true });
   const running = async () => pc.do(`sudo /proc/${await pc.service("pariksha", "MainPID")}/exe --version`);
-  const level = async () => Number((await pc.do("sudo pariksha as-coordinator level")).match(/^\d+/u)[0]);
   const begin = async (exam, number) => {
     const { paper, id } = await plan(exam, number);
     await board.ctl(`paper release ${paper}`);
@@ -212,7 +211,7 @@ async function onePcIsUpgradedFrom(release) {
   await pc.follow("sudo pariksha setup --name");
   await begin("before", 1);
 
-  const [old, oldLevel] = [await running(), await level()];
+  const old = await running();
   await pc.bring("this");
   assert.match(await pc.follow("sudo apt install ./pariksha_"), /What runs goes on/u);
   await college.student.answer(2);
@@ -225,7 +224,6 @@ async function onePcIsUpgradedFrom(release) {
   if ((await pc.do("sudo pariksha setup")).includes("CONFIRM THE TIME")) await board.ctl("clock confirm");
   await college.student.answer(2);
   await close("before");
-  assert.equal((await board.ctl("upgrade show")).finished, await level() === oldLevel);
   assert.match(await pc.do("sudo pariksha ctl upgrade finish"), /The upgrade is finished/u);
   await hasAllAnswers();
   await pc.mountShare("/media/pariksha/share");

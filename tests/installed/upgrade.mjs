@@ -30,12 +30,6 @@ const unitOf = (machine) => (isCoordinator(machine) ? "pariksha-coordinator" : "
 /** The version of the process that serves. */
 const runs = async (machine) => (await machine.do(`sudo /proc/${await machine.service(unitOf(machine), "MainPID")}/exe --version`)).split(" ")[1];
 
-/** Whether today's coordinator knows commands that the release lacks. Only then does an upgrade wait to be finished, and bar the way back. */
-async function raisesTheLevel() {
-  const level = async (program) => Number((await desk().do(`sudo ${program} level`)).match(/^\d+/u)[0]);
-  return await level("pariksha-coordinator") > await level("/opt/released as-coordinator");
-}
-
 const unpack = (program, machine) => sh(`zstd -qdc ${program} | install /dev/stdin ${machine.root}/opt/released`);
 
 /** Only the program of a released version is kept, so it takes the place of today's programs in today's packages. */
@@ -109,22 +103,27 @@ const alarmsAre = (...expected) => eventually(async () => {
 });
 
 async function byTheTimer() {
-  const both = named(DISTRICTS.Thane);
-  for (const machine of both) await install(machine);
-  await Promise.all(both.map((machine) => machine.do("sudo systemctl start pariksha-node-upgrade.service")));
-  const versions = await Promise.all(both.map(runs));
-  assert.deepEqual(versions.toSorted(), [oldVersion, NEW], "one has switched, and the other has served");
-  await alarmsAre();
-  const [switched, waiting] = versions[0] === NEW ? both : both.toReversed();
+  const centre = named(CENTRE);
+  const timer = (machine) => machine.do(`sudo systemctl start ${unitOf(machine)}-upgrade.service`);
+  for (const machine of named(DISTRICTS.Thane)) {
+    await install(machine);
+    await timer(machine);
+    assert.match((await machine.try("sudo pariksha-node upgrade")).all, /nothing was changed.*must switch first/u);
+  }
+  for (const machine of centre) await install(machine);
+  await Promise.all(centre.map(timer));
+  const versions = await Promise.all(centre.map(runs));
+  assert.deepEqual(versions.toSorted(), [oldVersion, oldVersion, NEW], "one has switched, and the others have served");
+  const [switched, waiting] = [NEW, oldVersion].map((version) => centre[versions.indexOf(version)]);
   await upgrade(switched, "upgrade --back");
-  await switched.do("sudo systemctl start pariksha-node-upgrade.service");
-  assert.match((await switched.try("sudo pariksha-node upgrade --back")).all, /nothing was changed/u);
+  await timer(switched);
+  assert.match((await switched.try("sudo pariksha-coordinator upgrade --back")).all, /nothing was changed/u);
   assert.equal(await runs(switched), oldVersion, "no timer switches to what somebody left");
 
-  await waiting.do("echo 'damaged' | sudo tee /usr/lib/pariksha-node/newest/pariksha-node");
-  await eventually(async () => assert.match((await waiting.try("sudo pariksha-node upgrade")).all, /did not start, so .* runs again/u));
+  await waiting.do("printf '#!/bin/sh\\n[ $1 = level ] && echo 99\\n' | sudo tee /usr/lib/pariksha-coordinator/newest/pariksha-coordinator");
+  await eventually(async () => assert.match((await waiting.try("sudo pariksha-coordinator upgrade")).all, /did not start, so .* runs again/u));
   assert.equal(await runs(waiting), oldVersion);
-  await waiting.do("sudo cp /usr/bin/pariksha-node /usr/lib/pariksha-node/newest/");
+  await waiting.do("sudo cp /usr/bin/pariksha-coordinator /usr/lib/pariksha-coordinator/newest/");
 }
 
 async function duringAnExam() {
@@ -135,7 +134,7 @@ async function duringAnExam() {
   await board.answer(3);
   const before = await started();
   for (const machine of all) {
-    await install(machine);
+    if (!isCoordinator(machine)) await install(machine);
     await machine.do(`sudo systemctl start ${unitOf(machine)}-upgrade.service`);
     assert.match((await machine.try(`sudo ${unitOf(machine)} upgrade --force`)).all, /nothing was changed.*somebody sits/u);
   }
@@ -147,39 +146,31 @@ async function duringAnExam() {
   assert.equal(await runs(first), oldVersion);
   await board.answer(3);
   await board.handIn();
-  await eventually(async () => assert.match((await first.try("sudo pariksha-node upgrade")).all, /within three days.*--exam-days/u));
+  await eventually(async () => assert.match((await desk().try("sudo pariksha-coordinator upgrade")).all, /within three days|is open/u));
 }
 
-/** There is an exam with both versions at the centre and in a district, one with old nodes under a new centre, and one after going back. */
+/** There is an exam with both versions at the centre, and one after going back. */
 async function oneByOneAndBack() {
-  await switchTo(NEW, ["centre-a", "nashik-1"]);
+  await switchTo(NEW, ["centre-a", "centre-b"]);
   await sitAnExam();
-  const mustBeFinished = await raisesTheLevel();
-  const early = await desk().try("sudo parikshactl upgrade finish");
-  assert.match(early.all, mustBeFinished ? /not finished: machine 2, 3 /u : /Nothing at the main server waits/u);
-  await switchTo(NEW, ["centre-b", "centre-c", "nashik-2"]);
-  await eventually(async () => {
-    const shown = await desk().follow("sudo parikshactl upgrade show");
-    assert.deepEqual([NEW, oldVersion].map((version) => shown.split(version).length - 1), [5, 2], shown);
-  });
-  await (mustBeFinished ? alarmsAre(/waits until the upgrade is finished/u) : alarmsAre());
-  await sitAnExam();
-  await switchTo(oldVersion, [...CENTRE, ...DISTRICTS.Nashik].toReversed());
+  assert.match((await desk().try("sudo parikshactl upgrade finish")).all, /not finished: machine 3 /u);
+  await switchTo(oldVersion, ["centre-b", "centre-a"]);
   await eventually(() => board.ctl("district list"));
   await sitAnExam();
   await board.judge();
 }
 
+/** Each district's second node switches without --force, although its peer no longer answers the old version. */
 async function finish() {
-  await switchTo(NEW, Object.keys(machines));
+  await switchTo(NEW, CENTRE);
   assert.match(await eventually(() => desk().follow("sudo parikshactl upgrade finish")), /The upgrade is finished/u);
-  if (await raisesTheLevel()) {
-    await eventually(async () => assert.match((await desk().try("sudo pariksha-coordinator upgrade --back --force")).all, /that version cannot read/u));
-  } else {
-    await switchTo(oldVersion, ["centre-a"]);
-    await switchTo(NEW, ["centre-a"]);
-  }
+  await eventually(async () => assert.match((await desk().try("sudo pariksha-coordinator upgrade --back --force")).all, /before-upgrade\.backup/u));
   assert.equal(await runs(desk()), NEW);
+  await eventually(async () => assert.match((await desk().try("sudo parikshactl readiness")).all, /nashik-2 needs the upgrade/u));
+  await switchTo(NEW, Object.values(DISTRICTS).flat());
+  await upgrade(machines["thane-1"], "upgrade --back", "--force");
+  await switchTo(NEW, ["thane-1"]);
+  await eventually(async () => assert.equal((await desk().follow("sudo parikshactl upgrade show")).split(NEW).length - 1, 7));
   await sitAnExam();
   await board.judge();
   await alarmsAre();

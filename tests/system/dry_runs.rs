@@ -78,12 +78,12 @@ async fn a_dry_run_changes_nothing_and_is_refused_as_the_act_is() -> anyhow::Res
         "token remove probe",
         "node remove pune-1 --undelivered",
         "node replace pune-1 --undelivered",
-        "upgrade finish",
         "hall replace-code --district pune --hall= --reason seen",
     ] {
         would(cluster, line, "at-once").await?;
     }
     would(cluster, "ca finish", "none").await?;
+    would(cluster, "upgrade finish", "none").await?;
     for line in [
         "paper release 9v1",
         "paper withdraw 1v1 --reason=",

@@ -374,9 +374,6 @@ async fn private_addresses_are_shared_once_the_upgrade_is_finished() -> anyhow::
 
     centre.machine.program.clone_from(pariksha());
     centre.machine.start("as-coordinator").await?;
-    nashik
-        .says(&join, &["parikshactl upgrade finish", "exit 1"])
-        .await?;
     centre
         .machine
         .says(&centre.ctl("upgrade finish"), &["exit 0"])

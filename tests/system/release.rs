@@ -240,12 +240,12 @@ async fn reasons_of_all(cluster: &Cluster) -> anyhow::Result<Vec<String>> {
     Ok(reasons)
 }
 
-/// A sitting for newer programs only: the nodes and the centre say why they are not ready.
+/// A sitting for older programs only: the nodes and the centre say why they are not ready.
 async fn version_gate(cluster: &Cluster) -> anyhow::Result<()> {
     let node = cluster.nodes_of("pune").swap_remove(0);
     let ready = cluster.node_status(&node).await?;
     assert_eq!(ready["ready"], true, "{ready}");
-    let (_, sitting) = planned(cluster, RUNS, &["--node-min", "99.0.0"]).await?;
+    let (_, sitting) = planned(cluster, RUNS, &["--node-max", "0.0.1"]).await?;
     let why = format!("sitting {sitting}: this program is");
     let begun = Instant::now();
     eventually("node and centre say why", PATIENCE, || async {

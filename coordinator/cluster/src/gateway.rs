@@ -32,13 +32,9 @@ use daemon::{CancellationToken, Clock, Metrics, rate_limiter::RateLimiter};
 use futures::{FutureExt, future::BoxFuture};
 use link::{Connection, FramedStream, Guest, Silent, StreamError};
 use protocol::{
-    feed::EXAMS_SINCE,
     ids::{NodeId, Revision},
     time::Instant,
-    wire::{
-        centre::{HEALTH_SINCE, Open},
-        checkup::CHECKUP_SINCE,
-    },
+    wire::centre::Open,
 };
 use serde::{Deserialize, Serialize};
 use tokio::{
@@ -231,16 +227,11 @@ impl Gateway {
         let _counted = Counted::one(&self.inner.metrics.links);
         tracing::info!(%node, remote = %connection.remote_address(), "a node is linked");
         let mut streams = JoinSet::new();
-        let version = connection.protocol_version();
-        self.forget_later_reports(node, version);
         for (open, stream) in opened {
-            streams.spawn(self.clone().serve_opened(
-                node,
-                version,
-                connection.remote_address(),
-                open,
-                stream,
-            ));
+            streams.spawn(
+                self.clone()
+                    .serve_opened(node, connection.remote_address(), open, stream),
+            );
         }
         let mut looks = interval_at(self.inner.ticks.next(STILL_MEMBER_EVERY), STILL_MEMBER_EVERY);
         let mut traffic = connection.progress().traffic();
@@ -252,7 +243,7 @@ impl Gateway {
                         tracing::warn!(%node, "a node was removed");
                         return connection.dismiss(REMOVED);
                     }
-                    if history.is_some_and(|sent| sent != self.inner.centre.read(state::State::history_id)) {
+                    if history != self.inner.centre.read(state::State::history_id) {
                         return connection.close("the main server has begun a new history; dial again");
                     }
                     // Count a running transfer as a sign of life, because on a slow line the node's reports queue
@@ -264,7 +255,7 @@ impl Gateway {
                 }
                 stream = connection.accept_stream() => match stream {
                     Ok(stream) if streams.len() < self.inner.settings.streams_max => {
-                        streams.spawn(self.clone().serve_stream(node, version, connection.remote_address(), stream));
+                        streams.spawn(self.clone().serve_stream(node, connection.remote_address(), stream));
                     }
                     Ok(_refused_by_dropping) => {
                         tracing::warn!(%node, "a node has too many streams open; one is refused");
@@ -278,50 +269,26 @@ impl Gateway {
         }
     }
 
-    /// Drops the node's stored reports that do not exist in protocol `version`. The node may have been downgraded, and
-    /// then would never update them.
-    fn forget_later_reports(&self, node: NodeId, version: u16) {
-        let (sessions, now) = (&self.inner.sessions, self.now());
-        if version < HEALTH_SINCE {
-            sessions.set_health(node, None, now);
-        }
-        if version < EXAMS_SINCE {
-            sessions.set_preparation(node, None, now);
-        }
-        if version < CHECKUP_SINCE {
-            sessions.set_checkup(node, None, now);
-        }
-    }
-
-    /// Reads a stream's first message and serves the stream. `version` is the link's protocol version.
-    async fn serve_stream(self, node: NodeId, version: u16, remote: SocketAddr, mut stream: FramedStream) {
+    /// Reads a stream's first message and serves the stream.
+    async fn serve_stream(self, node: NodeId, remote: SocketAddr, mut stream: FramedStream) {
         match self.first_message(&mut stream).await {
-            Ok(open) => self.serve_opened(node, version, remote, open, stream).await,
+            Ok(open) => self.serve_opened(node, remote, open, stream).await,
             Err(error) => tracing::debug!(%node, %error, "a node's stream ended"),
         }
     }
 
-    async fn serve_opened(
-        self,
-        node: NodeId,
-        version: u16,
-        remote: SocketAddr,
-        open: Open,
-        stream: FramedStream,
-    ) {
+    async fn serve_opened(self, node: NodeId, remote: SocketAddr, open: Open, stream: FramedStream) {
         let served = match open {
-            Open::Ship => self.ship(node, version, stream).await,
-            Open::Feed { after } => self.feed(node, after, version, stream).await,
-            Open::Follow(held) => self.follow(node, held, version, stream).await,
+            Open::Ship => self.ship(node, stream).await,
+            Open::Follow(held) => self.follow(node, held, stream).await,
             Open::Blob { hash, offset } => self.blob(hash, offset, stream).await,
             Open::Frames { log, from } => self.frames(node, log, from, stream).await,
             Open::Logs => self.logs(node, stream).await,
             Open::Bundle => self.bundle(node, stream).await,
             // The node is already registered, so an introduction needs no action.
-            Open::Introduce(_) | Open::IntroduceAt(_) => Ok(()),
+            Open::Introduce(_) | Open::IntroduceAt(_) | Open::Unused => Ok(()),
             Open::Whereabouts { candidate, code_hash } => {
-                self.whereabouts(node, version, (candidate, code_hash), stream)
-                    .await
+                self.whereabouts(node, (candidate, code_hash), stream).await
             }
             Open::Move(place) => self.move_node(node, remote, *place, stream).await,
             Open::Certificates(used) => self.note_certificates(node, used, stream).await,

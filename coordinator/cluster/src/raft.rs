@@ -64,6 +64,7 @@ mod state_machine;
 mod storage_reports;
 mod target;
 mod types;
+mod upgrade;
 mod wal;
 
 #[cfg(test)]
@@ -73,7 +74,7 @@ pub(crate) use backup::{check_whole, frames_in, missing_in};
 pub use centre::{Centre, Member, MemberRole};
 pub(crate) use changes::{BACKUP_RECORD, Changes, NextChanges};
 pub use files::RaftFiles;
-pub use message::StorageReport;
+pub use message::{StorageReport, UpgradeStep};
 pub use peer_heartbeat::disk_nearly_full;
 pub use progress::Progress;
 pub use proposer::ProposeError;

@@ -182,8 +182,7 @@ impl Sessions {
             .collect()
     }
 
-    /// Records a node's health report, truncated to a bounded size. Pass `None` for a node whose version does not send
-    /// one.
+    /// Records a node's health report, truncated to a bounded size.
     pub fn set_health(&self, node: NodeId, mut health: Option<Health>, told: Instant) {
         if let Some(health) = &mut health {
             health.sittings.truncate(HEALTH_SITTINGS_MAX);
@@ -210,8 +209,7 @@ impl Sessions {
         locked(&self.health).values().cloned().collect()
     }
 
-    /// Records a node's preparation report, truncated to a bounded size. Pass `None` for a node whose version does not
-    /// send one.
+    /// Records a node's preparation report, truncated to a bounded size.
     pub fn set_preparation(&self, node: NodeId, mut preparation: Option<Preparation>, told: Instant) {
         if let Some(said) = &mut preparation {
             said.rosters.truncate(HEALTH_SITTINGS_MAX);
@@ -232,7 +230,7 @@ impl Sessions {
         locked(&self.preparations).values().cloned().collect()
     }
 
-    /// Records a node's checkup, truncated to a bounded size. Pass `None` for a node whose version does not send one.
+    /// Records a node's checkup, truncated to a bounded size.
     pub fn set_checkup(&self, node: NodeId, checkup: Option<Checkup>, told: Instant) {
         let checkup = checkup.map(Checkup::bounded);
         locked(&self.checkups).insert(node, NodeCheckup { node, told, checkup });

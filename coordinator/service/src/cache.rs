@@ -82,7 +82,7 @@ pub(crate) struct Caches {
     pub(crate) exceptions: Cache<Hash, (ExceptionPreview, results::Table)>,
     pub(crate) reviews: Cache<SittingId, Vec<ReviewRow>>,
     pub(crate) portal_problems: Mutex<BTreeMap<(String, PortalTask), Vec<String>>>,
-    /// The version that each portal last reported, by the portal's address.
+    /// The version of each portal that runs another than the centre, by the portal's address.
     pub(crate) portal_versions: Mutex<BTreeMap<String, String>>,
     pub(crate) reconciliation: Cache<SittingId, Reconciliation>,
     /// Locked during a recount from disk. A recount continues after its caller disconnects, so without this lock

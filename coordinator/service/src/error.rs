@@ -303,6 +303,7 @@ impl From<PortalError> for ServiceError {
         match error {
             PortalError::Invalid(why) => Self::bad_request(why),
             PortalError::Failed(why) => Self::conflict(why),
+            PortalError::OtherVersion(_) => Self::conflict(error.to_string()),
             PortalError::Read(_) => Self::fault(error),
         }
     }

@@ -6,7 +6,7 @@ use std::{path::Path, process::Command};
 use anyhow::{Context, Result, ensure};
 use upkeep::{
     Package, RestartBlocker,
-    upgrade::{Flags, Running, upgrade},
+    upgrade::{BACKUP_BEFORE_FINISH, Flags, Running, upgrade},
 };
 
 use super::{Run, local_client};
@@ -17,7 +17,11 @@ pub(super) fn run(flags: &Flags) -> Result<()> {
 }
 
 impl Running for Run {
-    fn restart_blockers(&self) -> Result<Vec<RestartBlocker>> {
+    fn is_serving(&self) -> bool {
+        local_client::status(self).is_ok()
+    }
+
+    fn restart_blockers(&self, _: &str) -> Result<Vec<RestartBlocker>> {
         Ok(local_client::status(self)?.restart_blockers)
     }
 
@@ -38,7 +42,9 @@ impl Running for Run {
         };
         ensure!(
             knows >= needed,
-            "nothing was changed: since `parikshactl upgrade finish` the main server may store what that version cannot read"
+            "nothing was changed: the upgrade is finished, and the main server may store what that version cannot read. \
+             That version restores {}/{BACKUP_BEFORE_FINISH}, which the machine that led at the finish has (docs/operating/upgrade.md)",
+            Package::COORDINATOR.data
         );
         Ok(())
     }

@@ -39,6 +39,18 @@ use protocol::{
 use crate::harness::{Cluster, Node};
 use steps::{Linked, exam, fetch, foreign_identity, open, paper, receive, refused, report, send, ship};
 
+/// Returns whether a document is there as soon as a sitting is planned. The leader adds the others a moment later.
+fn is_planned(document: &Document) -> bool {
+    matches!(
+        document,
+        Document::District(_)
+            | Document::Directory(_)
+            | Document::Roster(_)
+            | Document::Sitting(_)
+            | Document::Paper(_)
+    )
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_chain_on_a_packed_stream_is_held_as_the_same_frames() {
     let Linked {
@@ -279,7 +291,7 @@ async fn a_node_gets_what_it_lacks_or_holds_otherwise_and_hears_what_the_centre_
     let (all, gone) = differences(Vec::new()).await;
     assert!(all.len() >= 5 && gone.is_empty(), "{all:?}");
     let mut held: Vec<_> = all.iter().map(HeldDocument::of).collect();
-    let is_later = |entry: &FeedEntry| !entry.document.is_old();
+    let is_later = |entry: &FeedEntry| !is_planned(&entry.document);
     let (some, _) = differences(held.clone()).await;
     assert!(some.iter().all(is_later), "the leader adds these: {some:?}");
     // As after the centre was put back: one says something else, one counts further, one is not known.
@@ -300,28 +312,18 @@ async fn a_node_gets_what_it_lacks_or_holds_otherwise_and_hears_what_the_centre_
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_feed_brings_the_sealed_paper_and_its_key_only_after_the_release() {
     let Linked { cluster, link, .. } = Linked::start().await;
-    let mut feed = open(&link, Open::Feed { after: Revision(0) }).await;
+    let mut feed = open(&link, Open::Follow(Vec::new())).await;
     let mut documents = Vec::new();
     let up_to = loop {
         match receive(&mut feed).await {
-            FeedMessage::Entry(entry) => documents.push(entry.document),
+            FeedMessage::Instead(entry) | FeedMessage::Entry(entry) => documents.push(entry.document),
             FeedMessage::AsOf(_) => {}
             FeedMessage::UpToDate(revision) => break revision,
-            other => panic!("{other:?} to an old question"),
+            FeedMessage::Gone(keys) => panic!("{keys:?} were never held"),
         }
     };
-    let kinds: Vec<_> = documents
-        .iter()
-        .filter(|document| document.is_old())
-        .map(Document::key)
-        .collect();
-    assert_eq!(
-        kinds.len(),
-        5,
-        "district, directory, roster, sitting, paper: {kinds:?}"
-    );
-    // The leader adds these a moment after the sitting was planned.
-    let later: Vec<_> = documents.iter().filter(|document| !document.is_old()).collect();
+    let (planned, later): (Vec<_>, Vec<_>) = documents.iter().partition(|one| is_planned(one));
+    assert_eq!(planned.len(), 5, "{planned:?}");
     assert!(
         later.iter().all(|document| matches!(
             document,

@@ -43,7 +43,7 @@ pub(super) async fn move_node(State(port): State<Arc<Port>>, Json(form): Json<Mo
         }
         Err(error) => {
             let status = match error {
-                MoveError::NoCentre | MoveError::EarlierCentre => StatusCode::SERVICE_UNAVAILABLE,
+                MoveError::NoCentre => StatusCode::SERVICE_UNAVAILABLE,
                 MoveError::Refused(_) | MoveError::Certificate(_) => StatusCode::CONFLICT,
             };
             plain_text(status, &error.to_string())

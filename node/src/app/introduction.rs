@@ -6,10 +6,9 @@ use daemon::Tasks;
 use link::{Connection, StreamError};
 use protocol::{
     cluster::SignedEndorsement,
-    feed::EXAMS_SINCE,
     ids::NodeId,
     site::SiteInfo,
-    wire::centre::{HELD_SINCE, Introduction, Open},
+    wire::centre::{Introduction, Open},
 };
 
 use crate::{feed::Feed, uplink::Uplink};
@@ -49,14 +48,9 @@ async fn introduce(
     introduction: Introduction,
     site: Option<SiteInfo>,
 ) -> Result<(), StreamError> {
-    let version = connection.protocol_version();
     let open = match site {
-        Some(site) if version >= EXAMS_SINCE => Open::IntroduceAt(Box::new((introduction, site))),
-        // An older centre would mistake a venue's node for a node of the district, and send it the district's
-        // candidates.
-        Some(info) if info.site.venue.is_some() => return Ok(()),
-        _ if version < HELD_SINCE => return Ok(()),
-        _ => Open::Introduce(Box::new(introduction)),
+        Some(site) => Open::IntroduceAt(Box::new((introduction, site))),
+        None => Open::Introduce(Box::new(introduction)),
     };
     let mut stream = connection.open().await?;
     stream.send_message(&open).await?;

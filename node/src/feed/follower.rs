@@ -7,10 +7,10 @@ use std::{mem::take, time::Duration};
 use daemon::Tasks;
 use link::{Connection, FramedStream, StreamError};
 use protocol::{
-    feed::{AMENDMENTS_SINCE, DocumentKey, FeedEntry, HeldDocument},
+    feed::{DocumentKey, FeedEntry, HeldDocument},
     ids::Revision,
     time::Instant,
-    wire::centre::{FORMER_KEYS_SINCE, FeedMessage, GATES_SINCE, HELD_SINCE, LOST_MAX, Open},
+    wire::centre::{FeedMessage, LOST_MAX, Open},
 };
 use serde::{Deserialize, Serialize};
 
@@ -87,7 +87,6 @@ async fn follow_loop(feed: Feed, uplink: Uplink, retry: Duration) -> FeedError {
 
 async fn follow(feed: &Feed, connection: &Connection) -> Result<std::convert::Infallible, FollowError> {
     let mut stream = connection.open().await.map_err(StreamError::from)?;
-    let sends_gates = connection.protocol_version() >= GATES_SINCE;
     let (imports, held) = {
         let feed = feed.clone();
         disk_work(move || {
@@ -100,13 +99,7 @@ async fn follow(feed: &Feed, connection: &Connection) -> Result<std::convert::In
     // must not make the node a member again.
     let had_left = feed.catalogue().has_left;
     let mut batch = Batch::beside(&held, imports);
-    let open = if connection.protocol_version() >= HELD_SINCE {
-        Open::Follow(held)
-    } else {
-        let after = feed.follow_from(sends_gates);
-        Open::Feed { after }
-    };
-    stream.send_message(&open).await?;
+    stream.send_message(&Open::Follow(held)).await?;
     // Report the sittings that the centre lost in a restore. It has not been told of them if this node learnt of their
     // loss from a bundle.
     let lapsed: Vec<_> = feed
@@ -117,7 +110,7 @@ async fn follow(feed: &Feed, connection: &Connection) -> Result<std::convert::In
         .map(DocumentKey::Sitting)
         .collect();
     send_lost_sittings(feed, connection, &lapsed).await?;
-    let ended = receive(feed, connection, &mut stream, &mut batch, (sends_gates, had_left)).await;
+    let ended = receive(feed, connection, &mut stream, &mut batch, had_left).await;
     if batch.instead.is_empty() {
         // Store what arrived before the stream ended, so that it need not be sent again.
         store(feed, &mut batch, None).await?;
@@ -130,7 +123,7 @@ async fn receive(
     connection: &Connection,
     stream: &mut FramedStream,
     batch: &mut Batch,
-    (sends_gates, had_left): (bool, bool),
+    had_left: bool,
 ) -> Result<std::convert::Infallible, FollowError> {
     let (mut as_of, mut shown) = (None, None);
     loop {
@@ -165,9 +158,6 @@ async fn receive(
         };
         if is_caught_up || batch.newer.len() >= BATCH_MAX {
             store(feed, batch, as_of.take()).await?;
-            if is_caught_up && sends_gates {
-                mark_gates_known(feed).await?;
-            }
             let world = Some(feed.catalogue().world);
             if is_caught_up && shown != world && send_lost_changes(feed, connection).await? {
                 shown = world;
@@ -185,9 +175,6 @@ async fn send_lost_sittings(
     connection: &Connection,
     gone: &[DocumentKey],
 ) -> Result<(), StreamError> {
-    if connection.protocol_version() < FORMER_KEYS_SINCE {
-        return Ok(());
-    }
     let (feed, gone) = (feed.clone(), gone.to_vec());
     let lost = disk_work(move || feed.plans(&gone)).await;
     for part in lost.chunks(LOST_MAX) {
@@ -201,9 +188,6 @@ async fn send_lost_sittings(
 /// Sends a restored centre the amendments and replacement sittings that it lacks. Returns whether it has acknowledged
 /// all of them.
 async fn send_lost_changes(feed: &Feed, connection: &Connection) -> Result<bool, FollowError> {
-    if connection.protocol_version() < AMENDMENTS_SINCE {
-        return Ok(true);
-    }
     let (feed, mut are_all_noted) = (feed.clone(), true);
     for change in disk_work(move || feed.lost_changes()).await {
         let mut stream = connection.open().await.map_err(StreamError::from)?;
@@ -225,17 +209,6 @@ async fn clear_removal(feed: &Feed) -> Result<(), FeedError> {
     disk_work(move || {
         feed.clear_removal_marker().map_err(|source| FeedError::File {
             path: feed.shared.left.clone(),
-            source,
-        })
-    })
-    .await
-}
-
-async fn mark_gates_known(feed: &Feed) -> Result<(), FeedError> {
-    let feed = feed.clone();
-    disk_work(move || {
-        feed.caught_up_with_gates().map_err(|source| FeedError::File {
-            path: feed.shared.knows_gates.clone(),
             source,
         })
     })

@@ -14,7 +14,6 @@ use anyhow::{Context, Result, ensure};
 use daemon::Tasks;
 use link::{Connection, FramedStream};
 use protocol::{
-    feed::EXAMS_SINCE,
     hash::Hash,
     ids::NodeId,
     limits::BLOB_CHUNK_BYTES,
@@ -62,11 +61,8 @@ impl PeerPapers {
         }
     }
 
-    /// Returns the connected peers whose protocol version can share papers.
     pub(super) fn peers(&self) -> Vec<(NodeId, Connection)> {
-        let mut peers = (self.linked)();
-        peers.retain(|(_, link)| link.protocol_version() >= EXAMS_SINCE);
-        peers
+        (self.linked)()
     }
 
     pub(super) fn set_fetching(&self, is_fetching: bool) {

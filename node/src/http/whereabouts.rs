@@ -8,13 +8,9 @@ use std::{
 
 use link::Connection;
 use protocol::{
-    feed::EXAMS_SINCE,
     hash::Hash,
     ids::CandidateId,
-    wire::{
-        centre::Open,
-        whereabouts::{EXAM_URL_SINCE, Whereabouts},
-    },
+    wire::{centre::Open, whereabouts::Whereabouts},
 };
 use tokio::{
     sync::Semaphore,
@@ -67,10 +63,7 @@ impl SeatFinder {
     pub(super) async fn find(&self, candidate: CandidateId, code_hash: Hash) -> Seated {
         let unanswered_at = || self.unanswered_at.lock().unwrap_or_else(PoisonError::into_inner);
         let is_paused = unanswered_at().is_some_and(|at| at.elapsed() < PAUSE);
-        let link = self
-            .uplink
-            .linked()
-            .filter(|link| link.protocol_version() >= EXAMS_SINCE && !is_paused);
+        let link = self.uplink.linked().filter(|_| !is_paused);
         let (Some(link), Ok(_place)) = (link, self.places.try_acquire()) else {
             return Seated::Unknown;
         };
@@ -92,12 +85,8 @@ async fn ask(link: &Connection, question: &Open) -> Option<Seated> {
     let Some(place) = answer else {
         return Some(Seated::Nowhere);
     };
-    let url: Option<Option<String>> = if link.protocol_version() >= EXAM_URL_SINCE {
-        // The place is worth telling even if the URL does not arrive.
-        stream.recv_message().await.unwrap_or_default()
-    } else {
-        None
-    };
+    // The place is worth telling even if the URL does not arrive.
+    let url: Option<Option<String>> = stream.recv_message().await.unwrap_or_default();
     Some(Seated::Elsewhere(place, url.flatten()))
 }
 
@@ -122,7 +111,7 @@ mod tests {
         uplink.connection().await;
         let finder = SeatFinder::new(uplink);
         assert_eq!(finder.find(CandidateId(1), Hash::ZERO).await, Seated::Nowhere);
-        // This coordinator sends no URL after the place, like one of an older version.
+        // This coordinator sends no URL after the place.
         coordinator.held(|held| held.whereabouts = Some(Whereabouts::default()));
         assert_eq!(
             finder.find(CandidateId(1), Hash::ZERO).await,

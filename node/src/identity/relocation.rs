@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use link::{Closed, StreamError};
-use protocol::wire::centre::{FORMER_KEYS_SINCE, MoveAnswer, NewPlace, Open};
+use protocol::wire::centre::{MoveAnswer, NewPlace, Open};
 use tokio::time::timeout;
 
 use crate::{disk_work::disk_work, identity::renewal::CertificateFiles, uplink::Uplink};
@@ -18,8 +18,6 @@ const ANSWER_MAX: Duration = Duration::from_secs(20);
 pub enum MoveError {
     #[error("the main server does not answer; give the command again when this exam server is linked to it")]
     NoCentre,
-    #[error("the main server runs an earlier version, which cannot do this; update it first")]
-    EarlierCentre,
     #[error("the main server refused: {0}")]
     Refused(String),
     #[error("the directory has the new addresses, but the HTTPS certificate stays as it was: {0}")]
@@ -87,9 +85,6 @@ impl Relocator {
 
     async fn ask(&self, place: NewPlace) -> Result<MoveAnswer, MoveError> {
         let connection = self.uplink.connection().await;
-        if connection.protocol_version() < FORMER_KEYS_SINCE {
-            return Err(MoveError::EarlierCentre);
-        }
         let mut stream = connection.open().await?;
         stream.send_message(&Open::Move(Box::new(place))).await?;
         stream.finish()?;

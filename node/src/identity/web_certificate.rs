@@ -17,10 +17,7 @@ use link::{
     https::{InUse, Trusted},
     web,
 };
-use protocol::{
-    time::Instant,
-    wire::centre::{Open, WEB_SINCE},
-};
+use protocol::{time::Instant, wire::centre::Open};
 use serde::{Deserialize, Serialize};
 use tokio::time::sleep;
 
@@ -237,10 +234,7 @@ impl WebCertificate {
             let mut noted = None;
             let again = tokio::time::Instant::now() + ASK_AGAIN_AFTER;
             while connection.close_reason().is_none() && tokio::time::Instant::now() < again {
-                let name = self
-                    .name()
-                    .or_else(|| self.address())
-                    .filter(|_| connection.protocol_version() >= WEB_SINCE);
+                let name = self.name().or_else(|| self.address());
                 if let Some(name) = name.filter(|name| Some(name) != noted.as_ref()) {
                     match connection
                         .progress()

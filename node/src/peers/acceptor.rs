@@ -6,7 +6,7 @@ use std::{sync::Arc, time::Duration};
 
 use daemon::Tasks;
 use link::{Accepted, Connection, Endpoint, Incoming, PeerName};
-use protocol::{feed::BUNDLES_SINCE, ids::NodeId, wire::peer::Open};
+use protocol::{ids::NodeId, wire::peer::Open};
 use tokio::{sync::Semaphore, time::timeout};
 
 use crate::{
@@ -103,7 +103,7 @@ async fn welcome(incoming: Incoming, deps: Deps) {
 /// Forwards the connection's first stream to `peer_requests` if it offers a bundle, and returns `None` otherwise.
 /// Nothing else on the connection is served.
 async fn hand_over_offer(connection: &Connection, peer_requests: &replication::PeerRequests) -> Option<()> {
-    let (PeerName::Node(id), BUNDLES_SINCE..) = (connection.peer(), connection.protocol_version()) else {
+    let PeerName::Node(id) = connection.peer() else {
         return None;
     };
     let first = async {

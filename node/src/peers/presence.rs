@@ -12,7 +12,6 @@ use std::{
 use daemon::Tasks;
 use futures::{StreamExt, future::join_all};
 use protocol::{
-    feed::HALLS_SINCE,
     ids::{LogId, NodeId, Sequence},
     time::Instant,
     wire::{
@@ -143,9 +142,7 @@ impl PresenceSync {
     }
 
     async fn ask(&self, peer: NodeId, links: &Links, on_log_ends: &impl Fn(LogEnds)) -> Option<()> {
-        let link = links
-            .get(peer)
-            .filter(|link| link.protocol_version() >= HALLS_SINCE)?;
+        let link = links.get(peer)?;
         let since = self.last_report(peer).map(|at| at.plus_ms(-OVERLAP_MS));
         let mut stream = link.open().await.ok()?;
         stream.send_message(&Open::Presence { since }).await.ok()?;

@@ -6,7 +6,7 @@ use std::{sync::Arc, time::Duration};
 use daemon::Tasks;
 use link::{Endpoint, Expect, FramedStream, PeerName, StreamError};
 use protocol::{
-    feed::{NodeEntry, WEB_SINCE},
+    feed::NodeEntry,
     ids::NodeId,
     wire::peer::{Open, Seen},
 };
@@ -50,10 +50,13 @@ pub async fn ask<T: DeserializeOwned>(
 ) -> Result<T, Unanswered> {
     let expected = Expect::Exactly(PeerName::Node(peer.id.0));
     let connection = dial(endpoint, &peer.link_address, expected, DIAL_MAX).await;
-    let connection = connection.map_err(|_| Unanswered::Silent)?;
-    if connection.protocol_version() < WEB_SINCE {
-        return Err(Unanswered::Earlier);
-    }
+    let connection = connection.map_err(|why| {
+        if why.contains(&link::Closed::NoCommonVersion.to_string()) {
+            Unanswered::Earlier
+        } else {
+            Unanswered::Silent
+        }
+    })?;
     let asked = async {
         let mut stream = connection.open().await.ok()?;
         stream.send_message(&open).await.ok()?;

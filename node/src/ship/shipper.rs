@@ -10,14 +10,10 @@ use std::{
 use daemon::{CancellationToken, Tasks};
 use link::{Carrier, Connection, PeerName, Silent, StreamError};
 use protocol::{
-    feed::EXAMS_SINCE,
     ids::{CoordinatorId, LogId, Sequence},
     limits::ENTRY_BYTES_MAX,
     time::ClockSample,
-    wire::{
-        centre::{Down, GATES_SINCE, HEALTH_SINCE, LOG_ENDS_SINCE, Open, REASONS_MAX, Refusal, Up},
-        checkup::CHECKUP_SINCE,
-    },
+    wire::centre::{Down, Open, REASONS_MAX, Refusal, Up},
 };
 use store::{StoreError, frames::FrameReader};
 use tokio::{
@@ -153,7 +149,6 @@ impl Shipper {
         send.send_message(&Open::Ship).await?;
         let batch_bytes_max = self.settings.batch_bytes_max.min(ENTRY_BYTES_MAX);
         let mut session = Session::new(send, progress, CoordinatorId(id), silence, batch_bytes_max);
-        let takes_reasons = connection.protocol_version() >= GATES_SINCE;
         self.not_ready.mark_changed();
         self.deliveries().reconnected();
         self.peer_ends.reconnected();
@@ -184,10 +179,8 @@ impl Shipper {
                     self.refresh().await?;
                     self.measure_backlog(&mut session).await;
                     if !session.is_report_unanswered {
-                        self.report(&mut session, connection.protocol_version()).await?;
-                        if takes_reasons {
-                            self.send_readiness(&mut session, connection.protocol_version()).await?;
-                        }
+                        self.report(&mut session).await?;
+                            self.send_readiness(&mut session).await?;
                     }
                 }
                 () = std::future::ready(()), if work.is_some() => {
@@ -235,12 +228,10 @@ impl Shipper {
     /// Sends the last sequences of the peers' logs, the watermark query for undelivered logs, and then the report. The
     /// centre relies on this order: it treats an earlier log that is not queried before a report as completely
     /// delivered.
-    async fn report(&mut self, session: &mut Session, version: u16) -> Result<(), ShipError> {
-        if version >= LOG_ENDS_SINCE {
-            let linked_peers = self.deliveries().linked_peers().to_vec();
-            for ends in self.peer_ends.take_unsent(&linked_peers) {
-                session.send(&Up::PeerLogEnds(ends)).await?;
-            }
+    async fn report(&mut self, session: &mut Session) -> Result<(), ShipError> {
+        let linked_peers = self.deliveries().linked_peers().to_vec();
+        for ends in self.peer_ends.take_unsent(&linked_peers) {
+            session.send(&Up::PeerLogEnds(ends)).await?;
         }
         let unfinished = self.deliveries().unfinished();
         session.ask_for(&unfinished).await?;
@@ -267,19 +258,15 @@ impl Shipper {
 
     /// Sends the node's readiness, health, preparation and checkup, if any of them has changed. They get no reply, but
     /// the report before them does.
-    async fn send_readiness(&mut self, session: &mut Session, version: u16) -> Result<(), ShipError> {
+    async fn send_readiness(&mut self, session: &mut Session) -> Result<(), ShipError> {
         let due = self.not_ready.has_changed().unwrap_or(false);
         let reasons = due.then(|| self.not_ready.borrow_and_update().clone()).flatten();
         match reasons {
             Some((mut reasons, health, preparation, checkup)) => {
                 reasons.truncate(REASONS_MAX);
-                if version >= HEALTH_SINCE {
-                    session.send(&Up::Health(health)).await?;
-                }
-                if version >= EXAMS_SINCE {
-                    session.send(&Up::Preparation(preparation)).await?;
-                }
-                if let Some(checkup) = checkup.filter(|_| version >= CHECKUP_SINCE) {
+                session.send(&Up::Health(health)).await?;
+                session.send(&Up::Preparation(preparation)).await?;
+                if let Some(checkup) = checkup {
                     session.send(&Up::Checkup(checkup)).await?;
                 }
                 session.send(&Up::NotReady(reasons)).await

@@ -156,7 +156,6 @@ async fn serve_link(connection: Connection, held: Arc<Mutex<Contents>>) {
         streams.spawn(async move {
             match stream.recv_message::<Open>().await {
                 Ok(Some(Open::Ship)) => serve_ship(&connection, stream, &held).await,
-                Ok(Some(Open::Feed { after })) => serve_feed(stream, after, &held).await,
                 Ok(Some(Open::Follow(documents))) => serve_follower(stream, documents, &held).await,
                 Ok(Some(Open::Blob { hash, offset })) => serve_blob(stream, hash, offset, &held).await,
                 Ok(Some(Open::Frames { log, from })) => serve_frames(stream, log, from, &held).await,
@@ -166,6 +165,7 @@ async fn serve_link(connection: Connection, held: Arc<Mutex<Contents>>) {
                     Some(
                         Open::Introduce(_)
                         | Open::IntroduceAt(_)
+                        | Open::Unused
                         | Open::Bundle
                         | Open::Move(_)
                         | Open::Lost(_)

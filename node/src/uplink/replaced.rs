@@ -11,7 +11,7 @@ use std::{
 };
 
 use link::Connection;
-use protocol::history::{HISTORY_SINCE, History, HistoryId, REPLACED_MAX};
+use protocol::history::{History, HistoryId, REPLACED_MAX};
 use store::whole_file;
 
 use crate::disk_work::disk_work;
@@ -35,15 +35,11 @@ pub(super) enum Refusal {
 impl ReplacedHistories {
     /// Waits for the history of the centre at the other end, and remembers which ones it replaces.
     pub(super) async fn admit(&self, connection: &Connection) -> Result<(), Refusal> {
-        let history = if connection.protocol_version() < HISTORY_SINCE {
-            History::default()
-        } else {
-            let progress = connection.progress();
-            let received = progress.timeout(HISTORY_WITHIN, receive(connection)).await;
-            received
-                .unwrap_or_else(|silent| Err(silent.to_string()))
-                .map_err(Refusal::Silent)?
-        };
+        let progress = connection.progress();
+        let received = progress.timeout(HISTORY_WITHIN, receive(connection)).await;
+        let history = received
+            .unwrap_or_else(|silent| Err(silent.to_string()))
+            .map_err(Refusal::Silent)?;
         let file = self.0.clone();
         disk_work(move || admit(&file, &history)).await
     }

@@ -43,7 +43,7 @@ pub enum Closed {
     /// This side refused the peer during the handshake.
     #[error("the peer was refused: {0}")]
     RefusedHere(String),
-    #[error("no protocol version in common: one side is more than one version older than the other")]
+    #[error("the other side runs another version of Pariksha")]
     NoCommonVersion,
     /// Nothing was received for longer than the idle timeout.
     #[error("nothing was heard from the peer for too long")]

@@ -10,7 +10,7 @@ use quinn::SendDatagramError;
 use crate::carrier::Carrier;
 use crate::certificate::{self, CertificateError};
 use crate::closed::{self, Closed, code};
-use crate::handshake::{Protocol, presented_chain};
+use crate::handshake::{LINK_VERSION, Protocol, presented_chain};
 use crate::limits::Limits;
 use crate::name::PeerName;
 use crate::progress::Progress;
@@ -27,6 +27,11 @@ pub enum MemberError {
     /// ALPN did not agree on a version of the protocol between members.
     #[error("it speaks no version of the protocol between members")]
     NoProtocol,
+    /// The handshake accepts an older node's version only so that the node is told this.
+    #[error(
+        "this exam server needs the upgrade to the main server's version; until then it keeps its answers"
+    )]
+    OlderNode,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -65,6 +70,9 @@ impl Connection {
         };
         let chain = presented_chain(&inner);
         let peer = certificate::member_name(chain.first().ok_or(MemberError::NoCertificate)?)?;
+        if matches!(peer, PeerName::Node(_)) && version < LINK_VERSION {
+            return Err(MemberError::OlderNode);
+        }
         Ok(Self {
             inner,
             peer,
@@ -79,7 +87,7 @@ impl Connection {
         self.peer
     }
 
-    /// Returns the protocol version that both sides negotiated.
+    /// Returns the protocol version that both sides negotiated. Only a link between coordinators can have an older one.
     pub fn protocol_version(&self) -> u16 {
         self.version
     }

@@ -5,8 +5,8 @@
 use quinn::crypto::rustls::HandshakeData;
 use rustls_pki_types::CertificateDer;
 
-/// The supported versions of the protocol between members, newest first. `docs/reference/protocol.md` lists what each
-/// version adds.
+/// The versions of the protocol between members, newest first. Coordinators speak all of them among each other, because
+/// they are upgraded one at a time. A node's link always has the newest.
 pub const MEMBER_PROTOCOLS: &[&str] = &[
     "pariksha/17",
     "pariksha/16",
@@ -25,6 +25,9 @@ pub const MEMBER_PROTOCOLS: &[&str] = &[
     "pariksha/3",
     "pariksha/2",
 ];
+
+/// The number of the first of [`MEMBER_PROTOCOLS`].
+pub const LINK_VERSION: u16 = 17;
 
 /// The supported versions of the protocol for joining, newest first.
 pub const JOIN_PROTOCOLS: &[&str] = &["pariksha-join/1"];

@@ -82,7 +82,7 @@ pub use dial::ConnectError;
 pub use endpoint::{BindError, Endpoint};
 pub use fingerprint::{Fingerprint, FingerprintError};
 pub use framing::{FramingError, MESSAGE_VERSION, MESSAGE_VERSIONS};
-pub use handshake::{JOIN_PROTOCOLS, MEMBER_PROTOCOLS, PROBE_PROTOCOLS, RENEWAL_PROTOCOLS};
+pub use handshake::{JOIN_PROTOCOLS, LINK_VERSION, MEMBER_PROTOCOLS, PROBE_PROTOCOLS, RENEWAL_PROTOCOLS};
 pub use identity::{CA_FILE, CERTIFICATE_FILE, Identity, IdentityError, KEY_FILE};
 pub use incoming::{AcceptError, Accepted, Incoming};
 pub use join::{

@@ -19,6 +19,7 @@ use crate::fingerprint::Fingerprint;
 use crate::handshake::{JOIN_PROTOCOLS, MEMBER_PROTOCOLS, PROBE_PROTOCOLS, RENEWAL_PROTOCOLS};
 use crate::identity::Identity;
 use crate::limits::Limits;
+use crate::name::PeerName;
 use crate::time_source::TimeSource;
 use crate::verifier::{ClientVerifier, Expect, PeerVerifier, Trust};
 
@@ -113,7 +114,11 @@ pub(crate) fn member_client_config(
     } else {
         FIRST_RTT
     };
-    client_config(tls, MEMBER_PROTOCOLS, limits, first_rtt)
+    let speaks = match identity.name() {
+        PeerName::Node(_) => &MEMBER_PROTOCOLS[..1],
+        PeerName::Coordinator(_) => MEMBER_PROTOCOLS,
+    };
+    client_config(tls, speaks, limits, first_rtt)
 }
 
 pub(crate) fn join_client_config(

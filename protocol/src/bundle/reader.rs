@@ -15,7 +15,6 @@ use crate::{
     checkpoint::{PublicKey, is_signed_by},
     cluster::{ClusterKeys, Endorsement},
     codec,
-    feed::BUNDLES_SINCE,
     hash::Hash,
     limits::BLOB_BYTES_MAX,
 };
@@ -35,6 +34,7 @@ pub struct Piece {
     index: u32,
     offset: u64,
     is_document: bool,
+    version: u8,
     encrypted: Vec<u8>,
 }
 
@@ -95,12 +95,12 @@ impl Piece {
         if !self.is_document {
             return Ok(Part::Paper(plain.into()));
         }
-        let (since, encoded) = plain.split_first_chunk().ok_or_else(damaged)?;
-        match codec::decode(encoded.strip_prefix(super::TEST_MARK).unwrap_or(encoded)) {
-            Ok(entry) => Ok(Part::Document(entry)),
-            Err(_) if u16::from_be_bytes(*since) > BUNDLES_SINCE => Ok(Part::Unknown),
-            Err(_) => Err(damaged()),
+        let mut encoded = &plain[..];
+        if self.version == 1 {
+            encoded = encoded.get(2..).ok_or_else(damaged)?;
+            encoded = encoded.strip_prefix(&[0xff]).unwrap_or(encoded);
         }
+        codec::decode(encoded).map(Part::Document).map_err(|_| damaged())
     }
 }
 
@@ -115,7 +115,7 @@ impl<R: Read> BundleReader<R> {
             return Err(BundleError::NotABundle);
         }
         let [version] = source.array()?;
-        if version != VERSION {
+        if !(1..=VERSION).contains(&version) {
             return Err(BundleError::Version(version));
         }
         let length: [u8; LENGTH_BYTES] = source.array()?;
@@ -181,6 +181,7 @@ impl<R: Read> BundleReader<R> {
             index,
             offset,
             is_document: index < header.documents,
+            version: self.head.bytes[MAGIC.len()],
             encrypted,
         }))
     }

@@ -3,8 +3,7 @@ use ed25519_dalek::SigningKey;
 use super::*;
 use crate::{
     cluster::{ClusterKeys, Endorsement},
-    exam::ExamId,
-    feed::{Directory, Document, NodeEntry, Release, TestNotice},
+    feed::{Directory, Document, NodeEntry, Release},
     ids::{PaperId, PaperRef, PaperVersion},
 };
 
@@ -120,26 +119,25 @@ fn each_node_of_the_district_reads_what_was_written() {
 }
 
 #[test]
-fn the_documents_of_an_examiners_test_are_marked_so_that_older_nodes_skip_them() {
-    let title = FeedEntry {
-        revision: Revision(4),
-        document: Document::ExamTitle(ExamId(9), "Quiz".into()),
+fn format_1_is_read_with_and_without_the_mark_of_a_test() {
+    let secrets = Secrets {
+        signing: key(100),
+        file_key: [7; 32],
+        ephemeral: [8; 32],
     };
-    let pieces = |is_walled| {
-        let mut snapshot = snapshot();
-        let notice = FeedEntry {
-            revision: Revision(3),
-            document: Document::Test(ExamId(9), TestNotice::new(is_walled, false, None)),
+    let encode = |entry: &FeedEntry| {
+        let before: &[u8] = if entry.revision.0 == 1 {
+            &[0, 1]
+        } else {
+            &[0, 16, 0xff]
         };
-        snapshot.entries.extend([notice, title.clone()]);
-        written(snapshot, 7).unwrap()
+        Ok([before, &crate::codec::encode(entry)?].concat())
     };
-    let (walled, plain) = (pieces(true), pieces(false));
-    assert_eq!(walled[4].len(), plain[4].len() + TEST_MARK.len());
-    let parts = read(&walled.concat()).unwrap();
-    assert_eq!(parts[3], Part::Document(Box::new(title.clone())));
-    let marked = [TEST_MARK, &crate::codec::encode(&title).unwrap()[..]].concat();
-    assert!(crate::codec::decode::<FeedEntry>(&marked).is_err());
+    let old: Vec<u8> = writer::write_as(1, snapshot(), &cluster(100), secrets, encode)
+        .unwrap()
+        .flatten()
+        .collect();
+    assert_eq!(read(&old).unwrap(), read(&file()).unwrap());
 }
 
 #[test]
@@ -180,7 +178,7 @@ fn every_altered_byte_and_every_cut_is_found() {
         Err(BundleError::Damaged(_))
     ));
     assert!(matches!(read(b"number,name"), Err(BundleError::NotABundle)));
-    assert!(matches!(read(b"PKB\x02"), Err(BundleError::Version(2))));
+    assert!(matches!(read(b"PKB\x03"), Err(BundleError::Version(3))));
 }
 
 #[test]

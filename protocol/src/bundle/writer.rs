@@ -7,7 +7,7 @@ use ed25519_dalek::SigningKey;
 
 use super::{
     BundleError, BundleHeader, Contents, FILE_BYTES_MAX, HEAD_BYTES_MAX, HEAD_CONTEXT, LENGTH_BYTES, MAGIC,
-    PIECE_CONTEXT, Recipient, SIGNATURE_BYTES, TAG_BYTES, TEST_MARK, VERSION,
+    PIECE_CONTEXT, Recipient, SIGNATURE_BYTES, TAG_BYTES, VERSION,
     cipher::{self, FileKey},
     signed_text,
 };
@@ -16,7 +16,7 @@ use crate::{
     cluster::ClusterKeys,
     codec,
     export::sealing_public_key,
-    feed::{Document, FeedEntry, NodeEntry, TESTS_SINCE, TestDocuments},
+    feed::{Document, FeedEntry, NodeEntry},
     hash::Hash,
     ids::{DistrictId, Revision},
     time::Instant,
@@ -67,16 +67,17 @@ pub fn write_with(
     secrets: Secrets,
     encoder: fn(&FeedEntry) -> Result<Vec<u8>, codec::CodecError>,
 ) -> Result<impl Iterator<Item = Vec<u8>> + Send + use<>, BundleError> {
-    let walled = walled_tests(&snapshot.entries);
-    let encode = |entry: &FeedEntry| -> Result<Bytes, BundleError> {
-        let encoded = encoder(entry).map_err(|_| BundleError::TooLarge)?;
-        let (since, mark) = if walled.covers(entry.document.key()) {
-            (entry.document.since().max(TESTS_SINCE), TEST_MARK)
-        } else {
-            (entry.document.since(), &[][..])
-        };
-        Ok([&since.to_be_bytes()[..], mark, &encoded[..]].concat().into())
-    };
+    write_as(VERSION, snapshot, cluster, secrets, encoder)
+}
+
+pub(super) fn write_as(
+    version: u8,
+    snapshot: Snapshot,
+    cluster: &ClusterKeys,
+    secrets: Secrets,
+    encoder: fn(&FeedEntry) -> Result<Vec<u8>, codec::CodecError>,
+) -> Result<impl Iterator<Item = Vec<u8>> + Send + use<>, BundleError> {
+    let encode = |entry: &FeedEntry| encoder(entry).map(Bytes::from).map_err(|_| BundleError::TooLarge);
     let documents = snapshot.entries.iter().map(encode);
     let mut pieces = documents.collect::<Result<Vec<Bytes>, _>>()?;
     pieces.extend(snapshot.papers.iter().cloned());
@@ -94,7 +95,7 @@ pub fn write_with(
         recipients: recipients(&snapshot, &secrets, &ephemeral)?,
         district_name: snapshot.district_name,
     };
-    let head = head(&header, &secrets.signing)?;
+    let head = head(version, &header, &secrets.signing)?;
     let (id, key) = (Hash::blake3(&head), FileKey::new(&secrets.file_key));
     let pieces = (0..).zip(pieces).map(move |(index, plain)| {
         let encrypted = key.encrypt(index, plain.into());
@@ -113,19 +114,10 @@ pub fn write_with(
     Ok(iter::once(head).chain(pieces))
 }
 
-fn walled_tests(entries: &[FeedEntry]) -> TestDocuments {
-    let exams = entries.iter().filter_map(|entry| match &entry.document {
-        Document::Test(exam, notice) if notice.is_walled => Some(*exam),
-        _ => None,
-    });
-    let sittings = entries.iter().filter_map(|entry| entry.document.as_sitting());
-    TestDocuments::new(exams.collect(), sittings)
-}
-
-fn head(header: &BundleHeader, signing: &SigningKey) -> Result<Vec<u8>, BundleError> {
+fn head(version: u8, header: &BundleHeader, signing: &SigningKey) -> Result<Vec<u8>, BundleError> {
     let encoded = codec::encode(header).map_err(|_| BundleError::TooLarge)?;
     let length = (encoded.len() as u32).to_be_bytes();
-    let mut head = [MAGIC.as_bytes(), &[VERSION], &length, &encoded].concat();
+    let mut head = [MAGIC.as_bytes(), &[version], &length, &encoded].concat();
     head.extend(sign(signing, HEAD_CONTEXT, &head));
     if head.len() > HEAD_BYTES_MAX || head.len() as u64 + header.body_bytes > FILE_BYTES_MAX {
         return Err(BundleError::TooLarge);

@@ -114,7 +114,7 @@ fn streams_to_the_centre() {
     };
     let first = vec![
         ("00", centre::Open::Ship),
-        ("01fb2c01", centre::Open::Feed { after: Revision(300) }),
+        ("01", centre::Open::Unused),
         (
             "02 01x32 fc70110100",
             centre::Open::Blob {

@@ -20,22 +20,15 @@ use crate::{
     wire::{chain::Chain, checkup::Checkup, preparation::Preparation, renewal::CertificatesInUse},
 };
 
-pub use crate::feed::{AUTHORITIES_SINCE, FORMER_KEYS_SINCE, GATES_SINCE, WEB_SINCE};
-
 /// The node's first message on a stream, which states the stream's purpose.
-///
-/// Part of the wire protocol: any release may add variants.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Open {
     /// Opens a stream for uploading frames to the centre. The node then sends [`Up`] messages, and the coordinator
     /// sends [`Down`] messages.
     Ship = 0,
-    /// Subscribes to the feed after a revision. The coordinator then sends [`FeedMessage`]s indefinitely.
-    Feed {
-        /// The latest revision that the node has.
-        after: Revision,
-    } = 1,
+    /// Keeps a number that no node sends any more.
+    Unused = 1,
     /// Requests a blob from an offset. The coordinator sends [`BlobAnswer`]s until the blob's end.
     Blob {
         /// The BLAKE3 hash of the whole blob.
@@ -54,29 +47,28 @@ pub enum Open {
     /// Asks which logs of the node's site the centre has, and how far. Answered by [`super::peer::Logs`].
     Logs = 4,
     /// Subscribes to the feed, listing the documents that the node has. The coordinator sends what differs, and then
-    /// every change indefinitely. Since link version 4 ([`HELD_SINCE`]).
+    /// every change indefinitely.
     Follow(Vec<HeldDocument>) = 5,
-    /// Identifies the node. Sent once on each link, since link version 4. Not answered.
+    /// Identifies the node. Sent once on each link. Not answered.
     Introduce(Box<Introduction>) = 6,
-    /// Announces the node's new addresses. Answered by a [`MoveAnswer`]. Since link version 5 ([`FORMER_KEYS_SINCE`]).
+    /// Announces the node's new addresses. Answered by a [`MoveAnswer`].
     Move(Box<NewPlace>) = 7,
     /// Reports sittings that the node has but the centre listed in [`FeedMessage::Gone`], at most [`LOST_MAX`]. Not
-    /// answered. Since link version 5.
+    /// answered.
     Lost(Vec<Sitting>) = 8,
-    /// Reports the certificates that the node uses. Answered by a `bool`: whether the centre has recorded them. Since
-    /// [`AUTHORITIES_SINCE`].
+    /// Reports the certificates that the node uses. Answered by a `bool`: whether the centre has recorded them.
     Certificates(CertificatesInUse) = 9,
     /// Submits a signing request, in PEM, for the name by which candidates reach the node. Answered by a `bool`:
-    /// whether the centre has recorded it. Since [`WEB_SINCE`].
+    /// whether the centre has recorded it.
     WebRequest(String) = 10,
     /// Reports a change to a sitting that the node has but the centre's feed lacks. Answered by a `bool`: whether the
-    /// centre has dealt with it. Since [`crate::feed::AMENDMENTS_SINCE`].
+    /// centre has dealt with it.
     LostChange(Box<LostChange>) = 11,
-    /// Replaces [`Self::Introduce`] for a node that knows its site. Since [`crate::feed::EXAMS_SINCE`].
+    /// Replaces [`Self::Introduce`] for a node that knows its site.
     IntroduceAt(Box<(Introduction, SiteInfo)>) = 12,
     /// Asks for a candidate's venue, after their sign-in failed at this node. Answered by an `Option` of
     /// [`super::whereabouts::Whereabouts`], which is `None` unless the code is right and another site serves the
-    /// candidate. Since [`crate::feed::EXAMS_SINCE`]. A URL follows since [`super::whereabouts::EXAM_URL_SINCE`].
+    /// candidate. The URL of a node there follows.
     Whereabouts {
         /// The number that the candidate typed.
         candidate: CandidateId,
@@ -84,8 +76,7 @@ pub enum Open {
         code_hash: Hash,
     } = 13,
     /// Requests a [bundle](crate::bundle) of the node's site without the sealed papers, to pass on to a peer that
-    /// cannot reach the centre. The coordinator sends [`BlobAnswer`]s until its end. Since
-    /// [`super::checkup::CHECKUP_SINCE`].
+    /// cannot reach the centre. The coordinator sends [`BlobAnswer`]s until its end.
     Bundle = 14,
 }
 
@@ -107,8 +98,6 @@ pub struct NewPlace {
 }
 
 /// The response to [`Open::Move`].
-///
-/// Part of the wire protocol: any release may add variants.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum MoveAnswer {
@@ -133,8 +122,6 @@ pub struct Introduction {
 }
 
 /// A message from the node on an [`Open::Ship`] stream.
-///
-/// Part of the wire protocol: any release may add variants.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Up {
@@ -150,26 +137,21 @@ pub enum Up {
     /// Reports, once a second, how far the node's log goes. It also serves as the heartbeat and as the request for the
     /// centre's time. Answered by [`Down::Time`].
     Report(Report) = 2,
-    /// A more compact form of [`Up::Frames`]. Since link version 2 ([`CHAINS_SINCE`]).
+    /// A more compact form of [`Up::Frames`].
     Chain(Chain) = 3,
     /// The reasons why the node cannot serve candidates, or none if it can. Sent when a stream begins and whenever they
-    /// change. Not answered. Since link version 3 ([`GATES_SINCE`]).
+    /// change. Not answered.
     NotReady(Vec<String>) = 4,
     /// The node's health, which the centre cannot observe itself. Sent when a stream begins and whenever it changes.
-    /// Not answered. Since [`HEALTH_SINCE`].
+    /// Not answered.
     Health(Health) = 5,
-    /// How well the node is prepared for an exam. Sent like [`Self::Health`], since [`crate::feed::EXAMS_SINCE`].
+    /// How well the node is prepared for an exam. Sent like [`Self::Health`].
     Preparation(Preparation) = 6,
-    /// The faults that the node found in itself. Sent like [`Self::Health`] once it has run its checkup, since
-    /// [`super::checkup::CHECKUP_SINCE`].
+    /// The faults that the node found in itself. Sent like [`Self::Health`] once it has run its checkup.
     Checkup(Checkup) = 7,
     /// Relays a peer's last report of where its logs end, for a peer that has no link to the centre. Not answered.
-    /// Since [`LOG_ENDS_SINCE`].
     PeerLogEnds(LogEnds) = 8,
 }
-
-/// The first link version in which a coordinator accepts [`Up::PeerLogEnds`].
-pub const LOG_ENDS_SINCE: u16 = 14;
 
 /// Where all logs of one node ended at one instant. Copies that reach these ends contain every record that the node had
 /// made by then.
@@ -190,9 +172,6 @@ impl LogEnds {
         Self { node, at, logs }
     }
 }
-
-/// The first link version in which a node sends [`Up::Health`], and coordinators forward it to each other.
-pub const HEALTH_SINCE: u16 = 8;
 
 /// The maximum number of sittings in one [`Health`]. If there are more, those that open first are sent.
 pub const HEALTH_SITTINGS_MAX: usize = 500;
@@ -229,12 +208,6 @@ impl std::fmt::Display for SlowLine {
     }
 }
 
-/// The first link version in which a coordinator accepts [`Up::Chain`].
-pub const CHAINS_SINCE: u16 = 2;
-
-/// The first link version in which a coordinator accepts [`Open::Follow`].
-pub const HELD_SINCE: u16 = 4;
-
 /// The maximum number of reasons in one [`Up::NotReady`]. Further reasons are omitted.
 pub const REASONS_MAX: usize = 16;
 
@@ -270,8 +243,6 @@ pub struct Counts {
 }
 
 /// A message from the coordinator on an [`Open::Ship`] stream.
-///
-/// Part of the wire protocol: any release may add variants.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Down {
@@ -301,8 +272,6 @@ pub enum Down {
 }
 
 /// Why the centre refused frames.
-///
-/// Part of the wire protocol: any release may add variants.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum Refusal {
@@ -328,8 +297,6 @@ pub enum Refusal {
 }
 
 /// A message from the coordinator on a feed stream.
-///
-/// Part of the wire protocol: any release may add variants.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum FeedMessage {
@@ -338,18 +305,15 @@ pub enum FeedMessage {
     /// Everything up to this revision has been sent. It is sent as soon as the stream is idle, and then every two
     /// seconds by default. A coordinator that is cut off from the others does not send it.
     UpToDate(Revision) = 1,
-    /// A document that replaces the node's copy, whatever the revisions are. Sent only on an [`Open::Follow`] stream.
+    /// A document that replaces the node's copy, whatever the revisions are.
     Instead(Box<FeedEntry>) = 2,
-    /// Documents that the node listed but the centre does not have. Sent only on an [`Open::Follow`] stream.
+    /// Documents that the node listed but the centre does not have.
     Gone(Vec<DocumentKey>) = 3,
     /// The centre's time at which the next [`Self::UpToDate`] was true. A node compares it with the time of a bundle.
-    /// Since [`crate::feed::BUNDLES_SINCE`].
     AsOf(Instant) = 4,
 }
 
 /// A message from the coordinator on a blob stream.
-///
-/// Part of the wire protocol: any release may add variants.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum BlobAnswer {
@@ -362,8 +326,6 @@ pub enum BlobAnswer {
 }
 
 /// A message on a frames stream, from the coordinator or peer that has the log.
-///
-/// Part of the wire protocol: any release may add variants.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum FramesAnswer {

@@ -5,10 +5,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::{hash::Hash, ids::NodeId, time::Instant};
 
-/// The first link version in which a coordinator accepts [`super::centre::Up::Checkup`] and
-/// [`super::centre::Open::Bundle`], and forwards checkups to the other coordinators.
-pub const CHECKUP_SINCE: u16 = 14;
-
 /// The maximum number of faults in one [`Checkup`].
 pub const FAULTS_MAX: usize = 8;
 

@@ -12,8 +12,6 @@ use crate::{
 };
 
 /// The first message on a stream, which states the stream's purpose. The *opener* is the node that sends it.
-///
-/// Part of the wire protocol: any release may add variants.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Open {
@@ -36,23 +34,18 @@ pub enum Open {
         /// The first sequence that is wanted.
         from: Sequence,
     } = 2,
-    /// Asks the other side to check that it can reach the opener's exam page. Answered by [`Seen`]. Since
-    /// [`super::centre::WEB_SINCE`].
+    /// Asks the other side to check that it can reach the opener's exam page. Answered by [`Seen`].
     Look = 3,
-    /// Asks the other side to take part in a drill. Answered by a `Result<(), String>`. Since
-    /// [`super::centre::WEB_SINCE`].
+    /// Asks the other side to take part in a drill. Answered by a `Result<(), String>`.
     Drill(Drill) = 4,
-    /// Offers the bundle that has this [header](crate::bundle::Head). Answered by a [`BundleAnswer`]. Since
-    /// [`crate::feed::BUNDLES_SINCE`].
+    /// Offers the bundle that has this [header](crate::bundle::Head). Answered by a [`BundleAnswer`].
     Bundle(Bytes) = 5,
-    /// Asks which candidates' pages have contacted the other side. Answered by a [`PresenceReport`]. Since
-    /// [`crate::feed::HALLS_SINCE`].
+    /// Asks which candidates' pages have contacted the other side. Answered by a [`PresenceReport`].
     Presence {
         /// Limits the report to contacts since this instant, by the other side's clock. `None` requests everything.
         since: Option<Instant>,
     } = 6,
-    /// Requests as much of a sealed paper as the other side has. Answered by [`PaperAnswer`]s. Since
-    /// [`crate::feed::EXAMS_SINCE`].
+    /// Requests as much of a sealed paper as the other side has. Answered by [`PaperAnswer`]s.
     Paper {
         /// The BLAKE3 hash of the whole blob.
         hash: Hash,
@@ -62,8 +55,6 @@ pub enum Open {
 }
 
 /// A response to [`Open::Paper`]. A node sends any number of `Chunk`s, and then one of the other variants.
-///
-/// Part of the wire protocol: any release may add variants.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum PaperAnswer {
@@ -101,8 +92,6 @@ pub struct Sighting {
 }
 
 /// A node's response to the offer of a bundle.
-///
-/// Part of the wire protocol: any release may add variants.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum BundleAnswer {

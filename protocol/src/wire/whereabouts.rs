@@ -4,10 +4,6 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// The first link version in which a second message follows a [`Whereabouts`]: an `Option<String>` with the public URL
-/// of a node that serves the candidate.
-pub const EXAM_URL_SINCE: u16 = 16;
-
 /// The venue and seat of the earliest sitting that a candidate can still begin. A field is empty if it is not known.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]

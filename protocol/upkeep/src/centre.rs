@@ -162,6 +162,11 @@ impl Reachability {
         there.map(|look| look.name.clone()).collect()
     }
 
+    /// Returns the program versions in the coordinators' answers.
+    pub fn versions(&self) -> Vec<String> {
+        self.answers().map(|(answer, _)| answer.version.clone()).collect()
+    }
+
     /// Returns the addresses at which coordinators answered.
     pub fn answering_addresses(&self) -> impl Iterator<Item = SocketAddr> {
         let there = self

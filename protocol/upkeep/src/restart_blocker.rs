@@ -30,6 +30,10 @@ pub enum RestartBlocker {
     Alone(String),
     /// It is another machine's turn to upgrade.
     NotItsTurn,
+    /// The centre runs this version, and not the one to which a node would switch.
+    CentreRuns(String),
+    /// A node cannot ask the centre for its version.
+    CentreUnheard,
     /// A reason that only a later version knows.
     #[serde(untagged)]
     Other(serde_json::Value),
@@ -60,6 +64,15 @@ impl RestartBlocker {
         days.contains(&now).then(|| Self::ExamDays(name()))
     }
 
+    /// Returns why a node should not switch to `version` yet, given the `versions` of the coordinators that answer.
+    pub fn of_centre(versions: &[String], version: &str) -> Option<Self> {
+        let other = versions.iter().find(|one| *one != version);
+        other
+            .cloned()
+            .map(Self::CentreRuns)
+            .or(versions.is_empty().then_some(Self::CentreUnheard))
+    }
+
     /// Returns [`Self::NotItsTurn`] unless this machine's upgrade slot is current. `place` is its index, and `machines`
     /// is the number of machines that take turns.
     pub fn of_turn(place: usize, machines: usize, now: Instant) -> Option<Self> {
@@ -72,9 +85,11 @@ impl RestartBlocker {
     pub fn holds_back(&self, force_level: ForceLevel) -> bool {
         match self {
             Self::Sitting => true,
-            Self::Near(_) | Self::Alone(_) | Self::Other(_) => force_level < ForceLevel::Force,
+            Self::Near(_) | Self::Alone(_) | Self::CentreRuns(_) | Self::Other(_) => {
+                force_level < ForceLevel::Force
+            }
             Self::ExamDays(_) => force_level < ForceLevel::ExamDays,
-            Self::NotItsTurn => force_level < ForceLevel::Person,
+            Self::NotItsTurn | Self::CentreUnheard => force_level < ForceLevel::Person,
         }
     }
 }
@@ -87,6 +102,10 @@ impl fmt::Display for RestartBlocker {
             Self::ExamDays(sitting) => write!(f, "{sitting} is within three days"),
             Self::Alone(other) => write!(f, "{other} does not answer, and could not stand in"),
             Self::NotItsTurn => f.write_str("it is another machine's turn"),
+            Self::CentreRuns(version) => write!(f, "the main server runs {version}, and must switch first"),
+            Self::CentreUnheard => {
+                f.write_str("the main server does not answer, so its version is not known")
+            }
             Self::Other(other) => write!(f, "the running version says {other}"),
         }
     }

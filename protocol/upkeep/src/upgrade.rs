@@ -23,6 +23,12 @@ use crate::{
 /// The time that a newly started version has to begin answering.
 const ANSWERS_WITHIN: Duration = Duration::from_mins(1);
 
+/// The file in the data folder that exists while a version is tried. The centre finishes no upgrade while a coordinator has it.
+pub const TRIAL_MARKER: &str = "on-trial";
+
+/// The file in the leader's data folder with the backup that the version before an upgrade restores.
+pub const BACKUP_BEFORE_FINISH: &str = "before-upgrade.backup";
+
 /// The flags of `upgrade`.
 #[derive(Debug, clap::Args)]
 #[expect(clippy::struct_excessive_bools, reason = "flags of a command line")]
@@ -46,8 +52,10 @@ pub struct Flags {
 
 /// The queries that `upgrade` makes of the running service.
 pub trait Running {
-    /// Returns the reasons not to restart now. Fails if the service does not answer.
-    fn restart_blockers(&self) -> Result<Vec<RestartBlocker>>;
+    fn is_serving(&self) -> bool;
+
+    /// Returns the reasons not to switch to `version`, such as `0.9.0`, now. Fails if the service does not answer.
+    fn restart_blockers(&self, version: &str) -> Result<Vec<RestartBlocker>>;
 
     /// Fails if the program to switch to could not read the currently stored data.
     fn may_go_to(&self, _program: &Path) -> Result<()> {
@@ -57,15 +65,25 @@ pub trait Running {
 
 /// Runs the `upgrade` command. `number` is this program's version.
 pub fn upgrade(package: Package, number: &str, flags: &Flags, service: &dyn Running) -> Result<()> {
-    let versions = package.versions();
     if flags.lay {
-        versions.lay(&std::env::current_exe()?, number)?;
+        package.versions().lay(&std::env::current_exe()?, number)?;
         return Ok(());
     }
     package.may_be_changed("upgrade")?;
     let lock = File::create(format!("/run/{}-upgrade.lock", package.name))?;
     flock(&lock, FlockOperation::NonBlockingLockExclusive)
         .context("another upgrade is under way on this machine")?;
+    let marker = Path::new(package.data).join(TRIAL_MARKER);
+    let outcome = switch(package, flags, service, &marker);
+    // This also removes the marker of a trial that a power cut has ended.
+    if marker.exists() {
+        fs::remove_file(&marker)?;
+    }
+    outcome
+}
+
+fn switch(package: Package, flags: &Flags, service: &dyn Running, marker: &Path) -> Result<()> {
+    let versions = package.versions();
     let running = versions.running().unwrap_or_default();
     let wanted = if flags.back {
         versions.before()
@@ -82,11 +100,15 @@ pub fn upgrade(package: Package, number: &str, flags: &Flags, service: &dyn Runn
             "{running} runs, and no other version waits."
         ))?);
     };
-    if let Err(why) = may_restart(package, flags.force_level(), service) {
+    let number = wanted.rsplit_once('-').map_or(&*wanted, |(number, _)| number);
+    if let Err(why) = may_restart(package, flags.force_level(), service.restart_blockers(number)) {
         if flags.when_quiet {
             return Ok(stdout::line(format_args!("{wanted} waits: {why}"))?);
         }
         bail!("nothing was changed, {running} goes on: {why}");
+    }
+    if marker.parent().is_some_and(Path::is_dir) {
+        File::create(marker)?;
     }
     service.may_go_to(&versions.program(&wanted))?;
     if let Err(error) = try_out(package, &versions.program(&wanted), service) {
@@ -119,8 +141,12 @@ impl Flags {
     }
 }
 
-fn may_restart(package: Package, force_level: ForceLevel, service: &dyn Running) -> Result<(), String> {
-    let mut blockers = match service.restart_blockers() {
+fn may_restart(
+    package: Package,
+    force_level: ForceLevel,
+    blockers: Result<Vec<RestartBlocker>>,
+) -> Result<(), String> {
+    let mut blockers = match blockers {
         Ok(blockers) => blockers,
         // A stopped service has no candidates to disturb, and another version may be what it needs.
         Err(_) if force_level > ForceLevel::Timer && package.systemctl("is-active").is_err() => Vec::new(),
@@ -153,7 +179,7 @@ fn try_out(package: Package, program: &Path, service: &dyn Running) -> Result<()
     )?;
     run("systemctl", &["daemon-reload"])?;
     package.systemctl("restart")?;
-    if !within(ANSWERS_WITHIN, || service.restart_blockers().is_ok()) {
+    if !within(ANSWERS_WITHIN, || service.is_serving()) {
         bail!("it does not answer");
     }
     Ok(())

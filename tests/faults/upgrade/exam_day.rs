@@ -23,7 +23,7 @@ use tests::{
 };
 use tokio::process::Command;
 
-use super::Machines;
+use super::{Machines, trial_marker};
 use crate::campaign::{BRISK, Campaign, seed};
 
 /// A majority of the centre and one of the school's nodes always run.
@@ -34,10 +34,6 @@ const TURNS: [&[&str]; 5] = [
     &["school-1", "pune-1"],
     &["school-2"],
 ];
-
-/// A command that waits for `upgrade finish` if the release is below [`AWARD_LEVEL`].
-const AWARD: &str = "exam award tet 4 --marks 1 --reason Petition";
-const AWARD_LEVEL: u16 = 10;
 
 const CLOSED_EXAMS: [&str; 2] = ["tet", "past"];
 
@@ -105,7 +101,6 @@ async fn upgrade_from(release: Release) -> Result<()> {
     let _running = machines.running;
     campaign.cluster.program.clone_from(pariksha());
     let cluster = &campaign.cluster;
-    finish_upgrade(cluster, level_of(&released).await?).await?;
     campaign.answers_more(2).await?;
     let memories = campaign.finish(sitting).await?;
     until("the school has delivered", async || {
@@ -123,59 +118,94 @@ async fn upgrade_from(release: Release) -> Result<()> {
     earlier.gets_its_final_result(cluster).await
 }
 
-/// A portal cannot go back. It is upgraded before the last round, so each of its versions meets both versions of the centre.
+/// The last coordinator stays on trial until the last round, so that all can go back. A portal cannot go back.
 async fn roll(
     campaign: &Campaign,
     machines: &mut Machines<'_>,
     earlier: &mut Earlier,
     released: &Path,
 ) -> Result<()> {
+    let cluster = &campaign.cluster;
+    let new = Cluster::running_in(&cluster.plan.data).await?;
+    fs::write(trial_marker(cluster), "")?;
     for (round, program) in (0..).zip([pariksha(), released, pariksha()]) {
-        if round == 2 {
-            earlier.portal.kill();
-            earlier.portal.program.clone_from(pariksha());
-            earlier.portal.start().await?;
-        }
         for (turn, names) in TURNS.into_iter().enumerate() {
             campaign.answers_more(1).await?;
             earlier.object(turn, ItemNo(4 + round)).await?;
             machines.change(names, program).await?;
+            if (round, names) == (2, &["coordinator-3"]) {
+                Box::pin(finishes_by_itself(&new, released)).await?;
+                Box::pin(older_machines_wait(&new, released)).await?;
+                earlier.portal.kill();
+                earlier.portal.program.clone_from(pariksha());
+                earlier.portal.start().await?;
+            }
         }
-        campaign.cluster.takes_commands().await?;
+        cluster.takes_commands().await?;
         if round == 0 {
-            Box::pin(hold_a_sitting_by_batch(&campaign.cluster)).await?;
+            Box::pin(hold_a_sitting_by_batch(cluster)).await?;
+        } else {
+            sample::in_step(cluster).await?;
         }
-        sample::in_step(&campaign.cluster).await?;
     }
     Ok(())
 }
 
-/// The highest level of commands that a program's coordinator knows.
-async fn level_of(program: &Path) -> Result<u16> {
-    let output = Command::new(program)
-        .args(["as-coordinator", "level"])
+/// The upgrade waits for the end of the last trial and for nobody's command. The release restores the backup of its finish.
+async fn finishes_by_itself(cluster: &Cluster, released: &Path) -> Result<()> {
+    let shows = async |key: &str, expected: Value| {
+        until(&format!("{key} is {expected}"), async || {
+            let shown = ctl(cluster, "upgrade show").await?;
+            ensure!(shown[key] == expected, "{shown}");
+            Ok(())
+        })
+        .await
+    };
+    shows("waits_for", json!(["machine 3 is still trying this version"])).await?;
+    fs::remove_file(trial_marker(cluster))?;
+    shows("finished", json!(true)).await?;
+    let mut backups = (1..=3).map(|id| cluster.path(format!("coordinator-{id}/before-upgrade.backup")));
+    let backup = backups
+        .find(|path| path.exists())
+        .context("no machine has a backup")?;
+    let mut restore = Command::new(released);
+    restore.args(["as-coordinator", "restore"]).arg(backup);
+    restore.arg("--check");
+    let restored = restore
+        .arg("--cluster-key")
+        .arg(cluster.path("cluster.key"))
         .output()
         .await?;
-    ensure!(output.status.success(), "{output:?}");
-    Ok(String::from_utf8(output.stdout)?.trim().parse()?)
+    ensure!(restored.status.success(), "{restored:?}");
+    Ok(())
 }
 
-/// Only a higher level waits for `upgrade finish`. After a release of today's level, the command succeeds with nothing to do.
-async fn finish_upgrade(cluster: &Cluster, released_level: u16) -> Result<()> {
-    let is_same_level = released_level == state::LEVEL;
-    let before = ctl(cluster, "upgrade show").await?;
-    ensure!(before["finished"] == is_same_level, "{before}");
-    if released_level < AWARD_LEVEL {
-        let early = ctl(cluster, AWARD).await;
-        ensure!(format!("{early:?}").contains("upgrade finish"), "{early:?}");
+/// The centre names the nodes and the portal that need the upgrade, and such a node refuses its bundle.
+async fn older_machines_wait(cluster: &Cluster, released: &Path) -> Result<()> {
+    for (command, words) in [
+        ("readiness", "pune-1 needs the upgrade from"),
+        ("portal status", "gets nothing until it has the main server's"),
+    ] {
+        until(words, async || {
+            let said = cluster
+                .ctl_output(&command.split(' ').collect::<Vec<_>>())
+                .await?;
+            ensure!(String::from_utf8_lossy(&said.stdout).contains(words), "{said:?}");
+            Ok(())
+        })
+        .await?;
     }
-    cluster.ctl_with_retry(&["upgrade", "finish"]).await?;
-    until("the upgrade is finished", async || {
-        let after = ctl(cluster, "upgrade show").await?;
-        ensure!(after["finished"] == true, "{after}");
-        Ok(())
-    })
-    .await
+    ctl(cluster, "district bundle pune --out @new.bundle").await?;
+    let mut import = Command::new(released);
+    import
+        .args(["as-node", "feed", "import"])
+        .arg(cluster.path("new.bundle"));
+    let refused = import.arg("--data").arg(cluster.path("pune-1")).output().await?;
+    ensure!(
+        String::from_utf8_lossy(&refused.stderr).contains("has format version 2"),
+        "{refused:?}"
+    );
+    Ok(())
 }
 
 /// The new version writes a roster, a paper, a release and a hand-in, all of which the old version must read next.
@@ -390,7 +420,7 @@ impl Earlier {
     /// The new version's publication continues the release's, and upholds an objection that the release took.
     async fn gets_its_final_result(&self, cluster: &Cluster) -> Result<()> {
         sample::uphold(cluster).await?;
-        ctl(cluster, AWARD).await?;
+        ctl(cluster, "exam award tet 4 --marks 1 --reason Petition").await?;
         sample::publish(cluster, "tet", "final").await?;
         sample::show(cluster, "tet", 2, "").await?;
         ctl(cluster, "verify @tet-2 --closing @tet-closing --previous @tet-1").await?;

@@ -16,8 +16,8 @@ use import::{
     roster::candidates,
     sanitise::fragment,
 };
-use qti::{Package, Responses, compile, evaluate, evaluate_test, examine, xml};
 use protocol::ids::{DistrictId, ItemNo};
+use qti::{Package, Responses, compile, evaluate, evaluate_test, examine, xml};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A paper as CSV: read as drafts and as a paper; both find the same items.

@@ -209,8 +209,6 @@ pub struct PreviewWarning {
 pub enum PreviewWarningKind {
     /// Another sitting needs the same candidates or halls then.
     Clash,
-    /// Some nodes run a version that cannot apply the change.
-    NodesTooOld,
     /// Some nodes are cut off, and apply the change only when they reconnect.
     NodesNotHeard,
     /// Some candidates do not benefit from the change.

@@ -59,7 +59,7 @@ operations! {
     Get "/api/v1/upgrade", Monitor,
     GetUpgrade {} => UpgradeState;
 
-    /// Finishes an upgrade. No machine can go back afterwards. Refused while a coordinator is not ready.
+    /// Waits up to 20 seconds for the upgrade to finish, which it does by itself. A refusal says what holds it up.
     Post "/api/v1/upgrade/finish", Machines,
     FinishUpgrade {} => UpgradeState;
 

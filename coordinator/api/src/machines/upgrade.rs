@@ -13,8 +13,11 @@ pub const REMOVED: &str = "coordinator-removed";
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct UpgradeState {
-    /// Whether the upgrade is finished. Until then every machine can go back to the previous version.
+    /// Whether the upgrade is finished. Until then the main server can go back to the previous version.
     pub finished: bool,
+    /// What the finish waits for, in sentences. Empty once it is finished.
+    #[serde(default)]
+    pub waits_for: Vec<String>,
     /// The coordinators, all of which must be ready before the upgrade can be finished.
     pub coordinators: Vec<UpgradeRow>,
     /// Every node that has joined.
@@ -40,7 +43,7 @@ pub struct UpgradeRow {
     pub id: u64,
     /// Whether this coordinator is reachable, and supports all features of the coordinator that served this request.
     pub ready: bool,
-    /// Its program's version. Null if it is not `ready`, or reports none.
+    /// Its program's version. Null if it does not answer.
     #[serde(default)]
     pub version: Option<String>,
 }

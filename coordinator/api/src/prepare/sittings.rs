@@ -73,10 +73,6 @@ pub struct CreateSitting {
     /// The batch that the sitting is restricted to; empty for everybody.
     #[serde(default)]
     pub batch: String,
-    /// The oldest version of the node's program that may serve it; empty for any. In an exam it is at least 0.5.0.
-    /// Otherwise a paper with electives makes the default 0.4.0.
-    #[serde(default, skip_serializing_if = "String::is_empty")]
-    pub node_min: String,
     /// The newest version of the node's program that may serve the sitting; empty for any.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub node_max: String,

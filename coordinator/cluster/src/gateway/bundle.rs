@@ -17,10 +17,10 @@ use protocol::{
     time::Instant,
     wire::centre::BlobAnswer,
 };
-use state::{State, retirement::Audience};
+use state::State;
 
 use super::{Gateway, ServeError, access, blob::PIECE_BYTES};
-use crate::{keys::evidence, sessions::latest_preparations};
+use crate::keys::evidence;
 
 /// The maximum number of bundles being built or sent at once. A node that is refused retries.
 pub(super) const BUNDLES_MAX: usize = 16;
@@ -32,23 +32,6 @@ const REQUESTS_MAX: usize = 12;
 const CURRENT_WITHIN: Duration = Duration::from_secs(5);
 
 impl Gateway {
-    /// Returns which view of the feed a site's bundle contains. One file serves all of the site's nodes, so it includes
-    /// retired sittings while any node's version may be too old to understand retirement. A venue's nodes are never
-    /// that old.
-    pub fn bundle_audience(&self, site: Site) -> Audience {
-        let said = latest_preparations(self.inner.sessions.preparations());
-        let are_all_new = self.inner.centre.read(|state| {
-            let mut joined = state.nodes_at(site).filter(|(_, row)| row.contact.is_some());
-            joined.all(|(node, _)| said.get(&node).is_some_and(|one| one.preparation.is_some()))
-        });
-        Audience {
-            site,
-            knows_retirement: are_all_new || site.venue.is_some(),
-            // The bundle's format hides examiners' tests from older nodes.
-            knows_tests: true,
-        }
-    }
-
     pub(super) async fn bundle(self, node: NodeId, mut stream: FramedStream) -> Result<(), ServeError> {
         let inner = &self.inner;
         let is_allowed = (inner.bundle_requests).try_acquire(node, REQUESTS_MAX, inner.clock.monotonic_ms());
@@ -75,7 +58,7 @@ impl Gateway {
         if !centre.is_up_to_date(CURRENT_WITHIN).await {
             return None;
         }
-        let audience = self.bundle_audience(access::site_of(&centre, node)?);
+        let site = access::site_of(&centre, node)?;
         let keys = evidence::keys(&centre, cluster_key).await.ok()?;
         let secrets = Secrets {
             signing: evidence::signing_secret(&keys, cluster_key).ok()?,
@@ -84,7 +67,7 @@ impl Gateway {
         };
         let now = self.now();
         let made = daemon::blocking::spawn(move || {
-            let snapshot = centre.read(|state| settled_feed(state, audience, now))?;
+            let snapshot = centre.read(|state| settled_feed(state, site, now))?;
             let pieces = write(snapshot, &keys.public, secrets)
                 .inspect_err(|error| tracing::warn!(%node, %error, "a bundle cannot be made"));
             Some(pieces.ok()?.flatten().collect())
@@ -105,14 +88,14 @@ pub fn write(
 /// Returns a snapshot of a site's feed at one revision, without its papers. Returns `None` until the leader has added
 /// the sittings' readiness gates and the papers' key check values, which follow within a second of a change. Without
 /// them, the nodes would not be ready, or could not check officers' key shares.
-pub fn settled_feed(state: &State, audience: Audience, now: Instant) -> Option<Snapshot> {
-    is_settled(state, audience.site, now).then(|| Snapshot {
-        district: audience.site.district,
-        district_name: state.site_name(audience.site),
+pub fn settled_feed(state: &State, site: Site, now: Instant) -> Option<Snapshot> {
+    is_settled(state, site, now).then(|| Snapshot {
+        district: site.district,
+        district_name: state.site_name(site),
         made: now,
         revision: state.revision(),
         papers: Vec::new(),
-        entries: state.feed(audience, Revision(0), usize::MAX),
+        entries: state.feed(site, Revision(0), usize::MAX),
     })
 }
 

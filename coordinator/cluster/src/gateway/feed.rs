@@ -9,7 +9,7 @@ use std::{collections::BTreeMap, time::Duration};
 
 use link::FramedStream;
 use protocol::{
-    feed::{BUNDLES_SINCE, Document, DocumentKey, FeedEntry, HeldDocument, TESTS_SINCE},
+    feed::{Document, DocumentKey, FeedEntry, HeldDocument},
     ids::{NodeId, Revision},
     site::Site,
     wire::centre::FeedMessage,
@@ -41,19 +41,13 @@ impl Gateway {
         self,
         node: NodeId,
         held: Vec<HeldDocument>,
-        version: u16,
         mut stream: FramedStream,
     ) -> Result<(), ServeError> {
         if !self.inner.centre.is_up_to_date(CERTAIN_WITHIN).await {
             let after = held.iter().map(|one| one.revision).max().unwrap_or_default();
-            // A node that was just upgraded lacks the notices before `after`, so its tests wait for the comparison.
+            // A node that has no test may lack the notices before `after`, so its tests wait for the comparison.
             let has_tests = held.iter().any(|one| matches!(one.key, DocumentKey::Test(_)));
-            let version = if has_tests {
-                version
-            } else {
-                version.min(TESTS_SINCE - 1)
-            };
-            let uncertain = self.clone().feed(node, after, version, stream);
+            let uncertain = self.clone().feed(node, after, has_tests, stream);
             return tokio::select! {
                 ended = uncertain => ended,
                 // End the stream. The node opens a new one, and then its documents are compared.
@@ -65,8 +59,8 @@ impl Gateway {
         };
         let lost = self.lost_editions(node, &held);
         let serving = async {
-            let after = self.send_differences(site, held, version, &mut stream).await?;
-            self.clone().feed(node, after, version, stream).await
+            let after = self.send_differences(site, held, &mut stream).await?;
+            self.clone().feed(node, after, true, stream).await
         };
         // Record the lost editions of answer sheets concurrently, because that may have to wait until an upgrade is
         // finished.
@@ -88,13 +82,12 @@ impl Gateway {
         &self,
         site: Site,
         held: Vec<HeldDocument>,
-        version: u16,
         stream: &mut FramedStream,
     ) -> Result<Revision, ServeError> {
         let centre = &self.inner.centre;
         let mut held: BTreeMap<DocumentKey, HeldDocument> =
             held.into_iter().map(|one| (one.key, one)).collect();
-        let audience = Audience::on_link(site, version);
+        let audience = Audience::from(site);
         let (mut index, current) = centre.read(|state| {
             // The node keeps retired sittings' documents until it has erased their logs, and must not conclude that the
             // centre has lost them.
@@ -116,9 +109,6 @@ impl Gateway {
             let Some(document) = centre.read(|state| state.document_for(audience, key)) else {
                 continue;
             };
-            if document.since() > version {
-                continue;
-            }
             let entry = FeedEntry { revision, document };
             if held != Some(HeldDocument::of(&entry)) {
                 let instead = FeedMessage::Instead(Box::new(entry));
@@ -151,11 +141,11 @@ impl Gateway {
         }
     }
 
-    pub(super) async fn feed(
+    async fn feed(
         self,
         node: NodeId,
         mut after: Revision,
-        version: u16,
+        with_tests: bool,
         mut stream: FramedStream,
     ) -> Result<(), ServeError> {
         let idle = Duration::from_millis(self.inner.settings.feed_idle_ms);
@@ -170,17 +160,13 @@ impl Gateway {
             let as_of = self.now();
             let (entries, current) = self.inner.centre.read(|state| {
                 (
-                    state.feed(Audience::on_link(site, version), after, DOCUMENTS_MAX),
+                    state.feed(Audience { site, with_tests }, after, DOCUMENTS_MAX),
                     state.revision(),
                 )
             });
             let more = !entries.is_empty();
             for entry in entries {
                 after = after.max(entry.revision);
-                if entry.document.since() > version {
-                    // The node's version cannot parse this document. It will request it after an upgrade.
-                    continue;
-                }
                 self.send(&mut stream, &FeedMessage::Entry(Box::new(entry)))
                     .await?;
             }
@@ -194,9 +180,7 @@ impl Gateway {
             let is_due = said.is_none_or(|at| at.elapsed() >= idle);
             // A coordinator that is cut off from the others stays silent, so that its nodes fail over to another.
             if is_due && self.is_current().await {
-                if version >= BUNDLES_SINCE {
-                    self.send(&mut stream, &FeedMessage::AsOf(as_of)).await?;
-                }
+                self.send(&mut stream, &FeedMessage::AsOf(as_of)).await?;
                 self.send(&mut stream, &FeedMessage::UpToDate(up_to)).await?;
                 said = Some(Instant::now());
                 after = up_to;

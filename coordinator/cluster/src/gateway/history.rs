@@ -2,19 +2,16 @@
 //! replaced.
 
 use link::{Connection, StreamError};
-use protocol::history::{HISTORY_SINCE, History, HistoryId};
+use protocol::history::{History, HistoryId};
 use state::State;
 
 use super::{Gateway, ServeError};
 use crate::history;
 
 impl Gateway {
-    /// Sends the current history on a new stream, and returns the id that the state has recorded. Returns `None` if the
-    /// node's version is too old for that. A node that gets no history dials again, so a failure needs no handling.
-    pub(super) async fn send_history(&self, connection: &Connection) -> Option<HistoryId> {
-        if connection.protocol_version() < HISTORY_SINCE {
-            return None;
-        }
+    /// Sends the current history on a new stream, and returns the id that the state has recorded. A node that gets
+    /// no history dials again, so a failure needs no handling.
+    pub(super) async fn send_history(&self, connection: &Connection) -> HistoryId {
         let centre = &self.inner.centre;
         if centre.read(|state| state.cluster().is_none()) {
             // A coordinator that has just joined would otherwise claim the first history.
@@ -23,7 +20,7 @@ impl Gateway {
         let (pending, recorded) = (self.pending_history().await, centre.read(State::history));
         let recorded_id = recorded.id;
         // A history that is not recorded yet is sent without those that it replaces, because coordinators that join
-        // before `upgrade finish` still have one of those.
+        // before an upgrade's finish still have one of those.
         let history = pending
             .filter(|pending| pending.id != recorded_id)
             .map_or(recorded, |pending| History::new(pending.id, pending.began));
@@ -37,7 +34,7 @@ impl Gateway {
         if let Err(error) = sent.await {
             tracing::debug!(%error, "a node did not get the centre's history");
         }
-        Some(recorded_id)
+        recorded_id
     }
 
     async fn pending_history(&self) -> Option<History> {

@@ -10,7 +10,7 @@ use protocol::{
     feed::NodeEntry,
     ids::NodeId,
     site::SiteInfo,
-    wire::centre::{HELD_SINCE, Introduction, Open},
+    wire::centre::{Introduction, Open},
 };
 use state::{Command, State, SubjectCommand, sites::SiteCommand};
 use tokio::time::{Instant, timeout_at};
@@ -36,9 +36,6 @@ impl Gateway {
         let centre = &self.inner.centre;
         if centre.is_up_to_date(KNOWN_WITHIN).await && access::district_of(centre, node).is_some() {
             return Some(Vec::new());
-        }
-        if connection.protocol_version() < HELD_SINCE {
-            return None;
         }
         let (deadline, mut waiting) = (Instant::now() + INTRODUCED_WITHIN, Vec::new());
         let (introduction, site) = loop {

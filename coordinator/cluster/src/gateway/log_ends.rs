@@ -1,7 +1,7 @@
 //! Tracks the time up to which the centre has every record of each node, from what the node or a peer has sent on an
 //! upload (`Ship`) stream.
 //!
-//! No released node states that in a single message, so it is inferred from two. A report contains the signed head of
+//! It is inferred from two messages. A report contains the signed head of
 //! the current log. And before each report, a node requests the watermarks of the earlier logs that it has not fully
 //! delivered.
 
@@ -14,13 +14,9 @@ use protocol::{
     checkpoint::Checkpoint,
     ids::{LogId, NodeId},
     time::Instant,
-    wire::centre::{HELD_SINCE, LogEnds},
+    wire::centre::LogEnds,
 };
 use state::State;
-
-/// A node of link version 3 or older requests the watermarks of all its logs each time. Its earlier logs count as
-/// delivered after this many reports without a new frame in them.
-const QUIET_REPORTS: u32 = 5;
 
 /// For each node, the time up to which the centre has all its records. All streams of this coordinator share it. It has
 /// at most one entry for each registered node.
@@ -35,15 +31,11 @@ pub(super) struct Runs(Mutex<BTreeMap<NodeId, (Instant, Instant)>>);
 #[derive(Debug)]
 pub(super) struct LogEndsWatch {
     node: NodeId,
-    version: u16,
     /// Whether the node has requested watermarks on this stream. A stream that only measures the clock never does, and
     /// so proves nothing about earlier logs.
     is_shipping: bool,
     /// The node's own logs whose watermarks it has requested since its last report.
     asked: Vec<LogId>,
-    /// The sum of the requested logs' watermarks at the last report, and the number of reports for which that sum has
-    /// not changed.
-    quiet: (u64, u32),
     /// For each node, its oldest report of log ends that the centre's copies have not reached yet. Under load, the
     /// centre might never catch up with the newest report.
     pending: BTreeMap<NodeId, LogEnds>,
@@ -81,13 +73,11 @@ impl Runs {
 }
 
 impl LogEndsWatch {
-    pub(super) fn new(node: NodeId, version: u16) -> Self {
+    pub(super) fn new(node: NodeId) -> Self {
         Self {
             node,
-            version,
             is_shipping: false,
             asked: Vec::new(),
-            quiet: (0, 0),
             pending: BTreeMap::new(),
         }
     }
@@ -150,18 +140,6 @@ impl LogEndsWatch {
         let mut asked = std::mem::take(&mut self.asked);
         // Ignore forked logs, because the node has copied their answers into a later log.
         asked.retain(|log| *log != present && state.forks(*log).next().is_none());
-        if self.version >= HELD_SINCE || asked.is_empty() {
-            return self.is_shipping && asked.is_empty();
-        }
-        let held = asked.iter().map(|log| state.watermark(log).sequence.0).sum();
-        self.quiet = (
-            held,
-            if held == self.quiet.0 {
-                self.quiet.1.saturating_add(1)
-            } else {
-                0
-            },
-        );
-        self.quiet.1 >= QUIET_REPORTS
+        self.is_shipping && asked.is_empty()
     }
 }

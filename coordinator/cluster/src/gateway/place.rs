@@ -12,7 +12,7 @@ use protocol::{
         join::Newcomer,
     },
 };
-use state::{Command, LEVEL, Outcome, Rejection, State, SubjectCommand, lan::LanCommand};
+use state::{Command, Outcome, Rejection, SubjectCommand, lan::LanCommand};
 
 use super::{Gateway, ServeError};
 use crate::{
@@ -29,26 +29,23 @@ pub(super) fn refusal(centre: &Centre, machine: Newcomer, error: &ProposeError) 
         {
             format!(
                 "`{host}` belongs to exam server {node} of {district}. Districts may share a private address once the main server's upgrade is \
-             finished: ask the board to give `parikshactl upgrade finish`, then try again"
+             finished; `parikshactl upgrade finish` tells the board what holds it up"
             )
         }
         (_, ProposeError::Rejected(Rejection::HostOfCoordinator { host, coordinator }))
             if *coordinator == centre.id() || Some(*coordinator) == centre.leader() =>
         {
-            let remedy = if centre.read(State::level) < LEVEL {
-                "If it was restored at another address, `parikshactl upgrade finish` frees the old one"
-            } else {
-                "It keeps its former names and addresses while its certificate has them"
-            };
             format!(
                 "`{host}` belongs to machine {coordinator} of the main server, which is running; give host names and addresses of this \
-                 machine's own. {remedy}"
+                 machine's own. It keeps its former names and addresses while its certificate has them"
             )
         }
         (_, ProposeError::Rejected(Rejection::HostOfCoordinator { coordinator, .. })) => {
             format!("{error}: parikshactl coordinator remove {coordinator}")
         }
-        (_, ProposeError::UpgradeNotFinished(_)) => format!("{error}: parikshactl upgrade finish"),
+        (_, ProposeError::UpgradeNotFinished(_)) => {
+            format!("{error}; parikshactl upgrade finish says what holds it up")
+        }
         _ => error.to_string(),
     }
 }

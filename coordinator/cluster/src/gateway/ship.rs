@@ -76,12 +76,7 @@ impl Gateway {
         self.inner.runs.of(node)
     }
 
-    pub(super) async fn ship(
-        self,
-        node: NodeId,
-        version: u16,
-        stream: FramedStream,
-    ) -> Result<(), ServeError> {
+    pub(super) async fn ship(self, node: NodeId, stream: FramedStream) -> Result<(), ServeError> {
         let progress = stream.progress();
         let (send, recv) = stream.split();
         let answers = Replies {
@@ -94,7 +89,7 @@ impl Gateway {
         // When one of the three futures ends, all do. The reader ends when the node is gone, and the others when they
         // fail or their channel closes.
         tokio::select! {
-            ended = self.read_ups((node, version), recv, &batches, (&answers, &notes)) => ended,
+            ended = self.read_ups(node, recv, &batches, (&answers, &notes)) => ended,
             ended = self.propose_batches(node, waiting_batches, &answers) => ended,
             () = self.note_heads(node, waiting_notes) => Ok(()),
         }
@@ -102,12 +97,12 @@ impl Gateway {
 
     async fn read_ups(
         &self,
-        (node, version): (NodeId, u16),
+        node: NodeId,
         mut recv: RecvHalf,
         batches: &mpsc::Sender<Batch>,
         (answers, notes): (&Replies, &mpsc::Sender<SignedCheckpoint>),
     ) -> Result<(), ServeError> {
-        let (mut heads, mut ends) = (Heads::default(), LogEndsWatch::new(node, version));
+        let (mut heads, mut ends) = (Heads::default(), LogEndsWatch::new(node));
         while let Some(up) = recv.recv_message().await? {
             let answer = match up {
                 Up::Logs(logs) => {

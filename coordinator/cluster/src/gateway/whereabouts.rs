@@ -10,7 +10,7 @@ use protocol::{
     ids::{CandidateId, NodeId},
     site::Site,
     time::Instant,
-    wire::whereabouts::{EXAM_URL_SINCE, Whereabouts},
+    wire::whereabouts::Whereabouts,
 };
 use state::State;
 
@@ -27,7 +27,6 @@ impl Gateway {
     pub(super) async fn whereabouts(
         &self,
         node: NodeId,
-        version: u16,
         (candidate, code_hash): (CandidateId, Hash),
         mut stream: FramedStream,
     ) -> Result<(), ServeError> {
@@ -51,7 +50,7 @@ impl Gateway {
         tokio::time::sleep_until(due).await;
         let (place, url) = answer.unzip();
         self.send(&mut stream, &place).await?;
-        if let Some(url) = url.filter(|_| version >= EXAM_URL_SINCE) {
+        if let Some(url) = url {
             self.send(&mut stream, &url).await?;
         }
         Ok(stream.finish()?)

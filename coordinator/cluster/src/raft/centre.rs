@@ -15,7 +15,6 @@ use protocol::{
     frame::Frame,
     ids::{CoordinatorId, LogId, Sequence},
     time::Instant,
-    wire::centre::{GATES_SINCE, HEALTH_SINCE},
 };
 use state::{Alarm, State};
 use tokio::{
@@ -27,7 +26,7 @@ use super::{
     activity::Activity,
     files::RaftFiles,
     lag_history::LagHistory,
-    message::{LEVEL_KNOWN_SINCE, PEER_HEARTBEAT_SINCE, PeerRequest, PeerResponse},
+    message::{PeerRequest, PeerResponse},
     peer_table::PeerTable,
     peers::Peers,
     rollback_guard::RollbackGuard,
@@ -88,6 +87,8 @@ pub(super) struct Inner {
     /// The frames that earlier parts of an import have brought for lost files.
     pub(super) import_repair: Mutex<Option<super::state_disk::ArchiveRepair>>,
     pub(super) evidence: crate::evidence_files::EvidenceFiles,
+    pub(super) trial_marker: std::path::PathBuf,
+    pub(super) upgrade_step: Mutex<super::message::UpgradeStep>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -211,7 +212,7 @@ impl Centre {
         if leader != self.id()
             && let Some(address) = self.address_of(leader)
             && let Ok(Ok(version)) = timeout(within, self.inner.peers.version(leader, &address)).await
-            && version < PEER_HEARTBEAT_SINCE
+            && !PeerRequest::ReadFrom.is_known_in(version)
         {
             return true;
         }
@@ -235,7 +236,7 @@ impl Centre {
             self.read_from_here().await
         } else {
             let (peers, address) = (&self.inner.peers, self.address_of(leader)?);
-            if peers.version(leader, &address).await.ok()? < PEER_HEARTBEAT_SINCE {
+            if !PeerRequest::ReadFrom.is_known_in(peers.version(leader, &address).await.ok()?) {
                 return None;
             }
             let asked = peers
@@ -326,27 +327,10 @@ impl Centre {
         .await
     }
 
-    /// Returns, for each member, whether its version supports this build's feature level (`state::LEVEL`). A member
-    /// that does not answer in time counts as `false`.
-    pub async fn who_knows_levels(&self) -> Vec<(CoordinatorId, bool)> {
-        let asked = self.members().into_iter().map(|member| async move {
-            if member.id == self.id() {
-                return (member.id, true);
-            }
-            // A connection may outlive the peer's process for a while, so also require an answer.
-            let answers = self.clock_of(&member).await.is_some();
-            let version = self.inner.peers.version(member.id, &member.link_address);
-            let version = timeout(SESSIONS_WITHIN, version).await;
-            let knows = matches!(version, Ok(Ok(version)) if version >= LEVEL_KNOWN_SINCE);
-            (member.id, answers && knows)
-        });
-        join_all(asked).await
-    }
-
     /// Queries the other coordinators for the reasons why their nodes are not ready. Skips those that do not answer in
     /// time.
     pub async fn not_ready_at_others(&self) -> Vec<NodeReasons> {
-        let answers = self.ask_others(&PeerRequest::NotReady, GATES_SINCE).await;
+        let answers = self.ask_others(&PeerRequest::NotReady).await;
         let reasons = answers.into_iter().flat_map(|answer| match answer {
             PeerResponse::NotReady(reasons) => reasons,
             _ => Vec::new(),
@@ -356,7 +340,7 @@ impl Centre {
 
     /// Queries the other coordinators for their nodes' health reports. Skips those that do not answer in time.
     pub async fn health_at_others(&self) -> Vec<NodeHealth> {
-        let answers = self.ask_others(&PeerRequest::Health, HEALTH_SINCE).await;
+        let answers = self.ask_others(&PeerRequest::Health).await;
         let health = answers.into_iter().flat_map(|answer| match answer {
             PeerResponse::Health(health) => health,
             _ => Vec::new(),
@@ -366,9 +350,7 @@ impl Centre {
 
     /// Queries the other coordinators for their nodes' preparation reports. Skips those that do not answer in time.
     pub async fn preparations_at_others(&self) -> Vec<NodePreparation> {
-        let answers = self
-            .ask_others(&PeerRequest::Preparations, protocol::feed::EXAMS_SINCE)
-            .await;
+        let answers = self.ask_others(&PeerRequest::Preparations).await;
         let said = answers.into_iter().flat_map(|answer| match answer {
             PeerResponse::Preparations(said) => said,
             _ => Vec::new(),
@@ -378,8 +360,7 @@ impl Centre {
 
     /// Queries the other coordinators for their nodes' checkups. Skips those that do not answer in time.
     pub async fn checkups_at_others(&self) -> Vec<NodeCheckup> {
-        let since = protocol::wire::checkup::CHECKUP_SINCE;
-        let answers = self.ask_others(&PeerRequest::Checkups, since).await;
+        let answers = self.ask_others(&PeerRequest::Checkups).await;
         let said = answers.into_iter().flat_map(|answer| match answer {
             PeerResponse::Checkups(said) => said,
             _ => Vec::new(),
@@ -387,23 +368,24 @@ impl Centre {
         said.collect()
     }
 
-    /// Sends `ask` to every other member with protocol version `since` or later, and returns the answers that arrive in
-    /// time.
-    async fn ask_others(&self, ask: &PeerRequest, since: u16) -> Vec<PeerResponse> {
-        let others = self.members().into_iter().filter(|member| member.id != self.id());
-        let asked = join_all(others.map(|member| async move {
-            if !self.speaks(&member, since).await {
-                return None;
-            }
-            self.ask_for_status(&member, ask).await
-        }));
+    /// Sends `ask` to every other member that knows it, and returns the answers that arrive in time.
+    async fn ask_others(&self, ask: &PeerRequest) -> Vec<PeerResponse> {
+        let others = self.other_members();
+        let asked = join_all(others.iter().map(|member| self.ask_if_known(member, ask)));
         asked.await.into_iter().flatten().collect()
     }
 
-    /// Returns whether `member` is reachable and has protocol version `since` or later.
-    pub(super) async fn speaks(&self, member: &Member, since: u16) -> bool {
+    pub(super) async fn ask_if_known(&self, member: &Member, ask: &PeerRequest) -> Option<PeerResponse> {
+        if !self.knows(member, ask).await {
+            return None;
+        }
+        self.ask_for_status(member, ask).await
+    }
+
+    /// Returns whether `member` is reachable, and runs a version that can answer `ask`.
+    pub(super) async fn knows(&self, member: &Member, ask: &PeerRequest) -> bool {
         let version = self.inner.peers.version(member.id, &member.link_address);
-        matches!(timeout(SESSIONS_WITHIN, version).await, Ok(Ok(version)) if version >= since)
+        matches!(timeout(SESSIONS_WITHIN, version).await, Ok(Ok(version)) if ask.is_known_in(version))
     }
 
     /// Sends a status query, and returns `None` on failure. The timeout extends while the link makes progress, because

@@ -27,24 +27,10 @@ pub(super) const SNAPSHOT_CHUNK_BYTES: usize = 16 * 1024;
 /// The approximate maximum size of the frames in one response.
 pub(super) const FRAMES_BYTES: usize = 512 * 1024;
 
-/// The first protocol version in which [`PeerRequest::Here`] is the first request on each link, and
-/// [`PeerRequest::ReadFrom`] is supported.
-pub(super) const PEER_HEARTBEAT_SINCE: u16 = 4;
-
-/// The first protocol version whose coordinators support [`state::Command::FinishUpgrade`] and the commands that it
-/// enables.
-pub(super) const LEVELS_SINCE: u16 = 5;
-
-/// The first protocol version whose coordinators support all commands of [`state::LEVEL`]. A new feature level needs a
-/// new protocol version.
-pub(super) const LEVEL_KNOWN_SINCE: u16 = 17;
-const _: () = assert!(state::LEVEL == 13, "say since which version this level is known");
-
-/// The first protocol version in which coordinators exchange storage reports and evidence.
-pub(super) const STORAGE_SINCE: u16 = 15;
-
-/// The first protocol version with [`PeerRequest::StorageReport`] and [`PeerRequest::Loss`].
-pub(super) const LOSS_SINCE: u16 = 16;
+const _: () = assert!(
+    state::LEVEL == 13 && link::LINK_VERSION == 17,
+    "a new level needs a new link version, in which `PeerRequest::Upgrade` is known"
+);
 
 /// A coordinator's report on the files that it keeps outside Raft. A new field, also in its [`BackupStatus`], needs a
 /// new message.
@@ -74,6 +60,23 @@ struct BackupStatusV15 {
     current_at: Option<i64>,
     checked_at: Option<i64>,
     problem: Option<String>,
+}
+
+/// How far one coordinator is in an upgrade.
+#[numbered]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum UpgradeStep {
+    /// It runs this version, and would start it again after a power cut.
+    #[default]
+    Switched = 0,
+    /// It does not answer, or runs an earlier version.
+    Behind = 1,
+    /// `upgrade` is trying this version there, and may still go back.
+    OnTrial = 2,
+    /// It is the leader, and writes the backup for the version before.
+    BackingUp = 3,
+    /// It is the leader, and could not write that backup for this reason.
+    BackupFailed(String) = 4,
 }
 
 /// Raft's `AppendEntries` request. Without entries, it is Raft's heartbeat.
@@ -132,8 +135,8 @@ pub(super) enum PeerRequest {
     /// Asks the leader to make the sender, a registered coordinator, a voter.
     Admit {
         link_address: String,
-        /// Whether the sender's log is empty, which for an existing voter means that it was wiped. Since
-        /// [`PEER_HEARTBEAT_SINCE`] this is always `false`, because a wiped voter learns from its peers how far its log
+        /// Whether the sender's log is empty, which for an existing voter means that it was wiped. From
+        /// link version 4 on this is always `false`, because a wiped voter learns from its peers how far its log
         /// went.
         log_is_empty: bool,
     } = 6,
@@ -148,30 +151,28 @@ pub(super) enum PeerRequest {
         /// The commands, which must fit into one message together.
         commands: Vec<Command>,
     } = 9,
-    /// Requests the reasons why the receiver's nodes are not ready. Since [`protocol::wire::centre::GATES_SINCE`].
+    /// Requests the reasons why the receiver's nodes are not ready.
     NotReady = 10,
-    /// The peer heartbeat, which is sent first on each link and then every second or two. Since
-    /// [`PEER_HEARTBEAT_SINCE`].
+    /// The peer heartbeat, which is sent first on each link and then every second or two.
     Here(Heartbeat) = 11,
-    /// Asks the leader for the read index, which must be applied before a linearisable read. Since
-    /// [`PEER_HEARTBEAT_SINCE`].
+    /// Asks the leader for the read index, which must be applied before a linearisable read.
     ReadFrom = 12,
-    /// Requests the addresses of the coordinators that recently sent the receiver a heartbeat. Since [`LEVELS_SINCE`].
+    /// Requests the addresses of the coordinators that recently sent the receiver a heartbeat.
     Places = 13,
-    /// Requests the nodes' latest health reports. Since [`protocol::wire::centre::HEALTH_SINCE`].
+    /// Requests the nodes' latest health reports.
     Health = 14,
-    /// Requests the nodes' latest preparation reports. Since [`protocol::feed::EXAMS_SINCE`].
+    /// Requests the nodes' latest preparation reports.
     Preparations = 15,
-    /// Requests the results of the nodes' latest checkups. Since [`protocol::wire::checkup::CHECKUP_SINCE`].
+    /// Requests the results of the nodes' latest checkups.
     Checkups = 16,
-    /// Requests the receiver's [`StorageReportV15`]. Since [`STORAGE_SINCE`].
+    /// Requests the receiver's [`StorageReportV15`].
     Storage = 17,
-    /// Requests part of an encrypted evidence file, starting at this byte offset. Since [`STORAGE_SINCE`].
+    /// Requests part of an encrypted evidence file, starting at this byte offset.
     Evidence(crate::evidence_files::EvidenceId, u32) = 18,
-    /// Requests the receiver's [`StorageReport`]. Since [`LOSS_SINCE`].
+    /// Requests the receiver's [`StorageReport`].
     StorageReport = 19,
     /// Requests part of the list of the receiver's lost archive files, with its summaries of evicted frames, starting at
-    /// this byte offset. Since [`LOSS_SINCE`].
+    /// this byte offset.
     Loss(u32) = 20,
     /// Like [`Self::Frames`], but each item of the answer is a packed run of frames. It is sent only once the journal has
     /// begun, so the receiver knows it.
@@ -179,6 +180,41 @@ pub(super) enum PeerRequest {
         log: LogId,
         after: Sequence,
     } = 21,
+    /// Asks how far the receiver is in an upgrade.
+    Upgrade = 22,
+}
+
+impl PeerRequest {
+    /// Returns whether a coordinator that speaks this version of the link can answer the request.
+    pub(super) fn is_known_in(&self, version: u16) -> bool {
+        let first = match self {
+            Self::Vote(_)
+            | Self::Append(_)
+            | Self::Snapshot(_)
+            | Self::Propose { .. }
+            | Self::Frames { .. }
+            | Self::Sessions
+            | Self::Admit { .. }
+            | Self::Change(_)
+            | Self::Clock
+            | Self::ProposeAll { .. } => 2,
+            Self::NotReady => 3,
+            Self::Here(_) | Self::ReadFrom => 4,
+            Self::Places => 5,
+            Self::Health => 8,
+            Self::Preparations => 13,
+            Self::Checkups => 14,
+            Self::Storage | Self::Evidence(..) => 15,
+            Self::StorageReport | Self::Loss(_) | Self::Runs { .. } => 16,
+            Self::Upgrade => link::LINK_VERSION,
+        };
+        version >= first
+    }
+}
+
+/// Returns whether this version of the link has [`PeerRequest::Here`], which came together with the read index.
+pub(super) fn has_heartbeats(version: u16) -> bool {
+    PeerRequest::ReadFrom.is_known_in(version)
 }
 
 #[numbered]
@@ -249,6 +285,7 @@ pub(super) enum PeerResponse {
     StorageReport(StorageReport) = 23,
     /// Part of what [`PeerRequest::Loss`] requests. A part shorter than [`FRAMES_BYTES`] is the last.
     Loss(Bytes) = 24,
+    Upgrade(UpgradeStep) = 25,
 }
 
 impl From<StorageReport> for StorageReportV15 {

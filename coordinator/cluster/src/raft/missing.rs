@@ -17,7 +17,7 @@ use state::State;
 
 use super::{
     centre::Centre,
-    message::{FRAMES_BYTES, LOSS_SINCE, PeerRequest, PeerResponse},
+    message::{FRAMES_BYTES, PeerRequest, PeerResponse},
     state_disk::{ArchiveEntry, Span, Summaries},
     target::TRANSFER_SILENCE,
 };
@@ -102,7 +102,9 @@ impl Centre {
     /// Fetches another coordinator's loss, or returns `None` on any failure.
     async fn loss_at(&self, id: CoordinatorId, address: &str) -> Option<Loss> {
         let (peers, mut all) = (&self.inner.peers, Vec::new());
-        while all.len() <= codec::LARGE_BYTES_MAX && peers.version(id, address).await.ok()? >= LOSS_SINCE {
+        while all.len() <= codec::LARGE_BYTES_MAX
+            && PeerRequest::Loss(0).is_known_in(peers.version(id, address).await.ok()?)
+        {
             let request = PeerRequest::Loss(all.len() as u32);
             let Ok(PeerResponse::Loss(part)) = peers.transfer(id, address, &request, TRANSFER_SILENCE).await
             else {

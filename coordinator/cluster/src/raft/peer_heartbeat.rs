@@ -21,7 +21,7 @@ use tokio::time::{Instant, sleep, timeout};
 use super::{
     centre::Centre,
     centre::MemberRole,
-    message::{Heartbeat, HeartbeatReply, LEVELS_SINCE, PEER_HEARTBEAT_SINCE, PeerRequest, PeerResponse},
+    message::{Heartbeat, HeartbeatReply, PeerRequest, PeerResponse, has_heartbeats},
     rollback_guard::{HeartbeatOutcome, RollbackGuard, judge},
     types::EntryId,
 };
@@ -55,7 +55,7 @@ impl HeartbeatSource {
             peer,
             remote: link.remote_address().to_string(),
             life: AtomicU64::new(0),
-            says: link.protocol_version() >= PEER_HEARTBEAT_SINCE,
+            says: has_heartbeats(link.protocol_version()),
         }
     }
 }
@@ -91,7 +91,7 @@ impl Centre {
         let asked = speaking.into_iter().map(|(id, address)| async move {
             let peers = &self.inner.peers;
             let version = timeout(ANSWER_WITHIN, peers.version(*id, address)).await.ok()?;
-            if version.ok()? < LEVELS_SINCE {
+            if !PeerRequest::Places.is_known_in(version.ok()?) {
                 return None;
             }
             match peers.ask(*id, address, &PeerRequest::Places, ANSWER_WITHIN).await {
@@ -124,7 +124,7 @@ impl Centre {
     async fn greet(&self, id: CoordinatorId, address: &str) -> HeartbeatOutcome {
         let peers = &self.inner.peers;
         match timeout(ANSWER_WITHIN, peers.version(id, address)).await {
-            Ok(Ok(version)) if version < PEER_HEARTBEAT_SINCE => return HeartbeatOutcome::Earlier,
+            Ok(Ok(version)) if !has_heartbeats(version) => return HeartbeatOutcome::Earlier,
             Ok(Ok(_)) => {}
             Ok(Err(_)) | Err(_) => return HeartbeatOutcome::Silence,
         }

@@ -18,7 +18,7 @@ use tokio::{
 
 use super::{
     liveness::Liveness,
-    message::{HeartbeatReply, PEER_HEARTBEAT_SINCE, PeerRequest, PeerResponse},
+    message::{HeartbeatReply, PeerRequest, PeerResponse, has_heartbeats},
     peer_table::PeerTable,
 };
 use crate::raft::local_member::LocalMember;
@@ -287,7 +287,7 @@ impl Peers {
     async fn connect(&self, id: CoordinatorId, address: &str) -> Result<Connection, String> {
         let expected = Expect::Exactly(PeerName::Coordinator(id.0));
         let connection = self.endpoint.connect_to(address, expected).await?;
-        if connection.protocol_version() >= PEER_HEARTBEAT_SINCE {
+        if has_heartbeats(connection.protocol_version()) {
             self.send_first_heartbeat(&connection).await?;
         }
         Ok(connection)

@@ -120,6 +120,7 @@ async fn answer(
         PeerRequest::StorageReport => PeerResponse::StorageReport(centre.storage_report()),
         PeerRequest::Loss(offset) => centre.loss_part(offset).await,
         PeerRequest::Evidence(id, offset) => centre.evidence_part(id, offset).await,
+        PeerRequest::Upgrade => PeerResponse::Upgrade(centre.upgrade_step()),
         PeerRequest::Sessions => PeerResponse::Sessions(visitors.sessions()),
         PeerRequest::Clock => PeerResponse::Clock(visitors.clock()),
         PeerRequest::Health => PeerResponse::Health(visitors.health()),

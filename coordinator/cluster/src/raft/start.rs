@@ -264,6 +264,8 @@ async fn assemble(start: Start, opened: Opened, tasks: &Tasks) -> Result<Centre,
         storage_reports: Mutex::default(),
         import_repair: Mutex::default(),
         evidence: crate::evidence_files::EvidenceFiles::within(&start.data),
+        trial_marker: start.data.join(upkeep::upgrade::TRIAL_MARKER),
+        upgrade_step: Mutex::default(),
         tasks: tasks.clone(),
     };
     Ok(Centre {

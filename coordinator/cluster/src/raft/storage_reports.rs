@@ -14,7 +14,7 @@ use protocol::{ids::CoordinatorId, time::Instant};
 
 use super::{
     centre::{Centre, Member},
-    message::{FRAMES_BYTES, LOSS_SINCE, PeerRequest, PeerResponse, STORAGE_SINCE, StorageReport},
+    message::{FRAMES_BYTES, PeerRequest, PeerResponse, StorageReport},
     target::TRANSFER_SILENCE,
 };
 use crate::evidence_files::{EvidenceFiles, EvidenceId};
@@ -60,14 +60,12 @@ impl Centre {
     }
 
     async fn poll_storage_report(&self, member: &Member) {
-        let request = if self.speaks(member, LOSS_SINCE).await {
+        let request = if self.knows(member, &PeerRequest::StorageReport).await {
             PeerRequest::StorageReport
-        } else if self.speaks(member, STORAGE_SINCE).await {
-            PeerRequest::Storage
         } else {
-            return;
+            PeerRequest::Storage
         };
-        let report = match self.ask_for_status(member, &request).await {
+        let report = match self.ask_if_known(member, &request).await {
             Some(PeerResponse::StorageReport(report)) => report,
             Some(PeerResponse::Storage(report)) => report.into(),
             Some(_) | None => return,
@@ -104,7 +102,9 @@ impl Centre {
     /// the content.
     pub async fn evidence_at(&self, member: &Member, id: &EvidenceId) -> Option<Vec<u8>> {
         let mut file = Vec::new();
-        while file.len() <= SEALED_BYTES_MAX && self.speaks(member, STORAGE_SINCE).await {
+        while file.len() <= SEALED_BYTES_MAX
+            && self.knows(member, &PeerRequest::Evidence(id.clone(), 0)).await
+        {
             let request = PeerRequest::Evidence(id.clone(), file.len() as u32);
             let reply =
                 self.inner

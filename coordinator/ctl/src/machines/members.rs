@@ -134,13 +134,9 @@ pub(crate) enum CoordinatorCommand {
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum UpgradeCommand {
-    /// Shows each machine's version, and whether the upgrade can be finished
+    /// Shows each machine's version, and what the upgrade waits for
     Show,
-    /// Ends an upgrade, and turns on the new version's features
-    ///
-    /// Afterwards no machine can go back to the version before.
-    ///
-    /// This cannot be undone. --dry-run checks it first.
+    /// Waits until the upgrade has finished by itself, or says what holds it up
     Finish {
         /// Only check that it is possible, and say what it would do
         #[arg(long)]
@@ -288,7 +284,7 @@ pub(crate) async fn upgrade(
     let state: UpgradeState = match command {
         UpgradeCommand::Show => client.call(GetUpgrade {}).await?,
         UpgradeCommand::Finish { dry_run: true } => {
-            let consequence = "No machine could go back to the version before. `parikshactl upgrade show` lists their versions.";
+            let consequence = "The upgrade is finished, and nothing would change.";
             return dry_run::show(FinishUpgrade {}, consequence, client, output).await;
         }
         UpgradeCommand::Finish { dry_run: false } => client.call(FinishUpgrade {}).await?,
@@ -315,11 +311,11 @@ pub(crate) async fn upgrade(
             .len()
             > 1;
         let said = if state.finished && is_mixed {
-            "Not all machines run the same version yet. Nothing at the main server waits for that."
+            "The upgrade is finished at the main server. An exam server with another version delivers once it is upgraded.".to_owned()
         } else if state.finished {
-            "The upgrade is finished: the main server uses all that its version can do."
+            "The upgrade is finished: the main server uses all that its version can do.".to_owned()
         } else {
-            "The upgrade is not finished: each machine can still go back to the version before."
+            format!("The upgrade is not finished: {}.", state.waits_for.join("; "))
         };
         let coordinators = table(&["machine", "state", "version"], rows);
         format!(

@@ -102,9 +102,6 @@ pub(crate) struct Plan {
     /// Only candidates of this batch
     #[arg(long, default_value = "", hide = true)]
     batch: String,
-    /// The oldest version of the exam server's program that may serve it, e.g. 1.4.0
-    #[arg(long, value_name = "VERSION", default_value = "")]
-    node_min: String,
     /// The newest version of the exam server's program that may serve it
     #[arg(long, value_name = "VERSION", default_value = "")]
     node_max: String,
@@ -203,7 +200,6 @@ async fn create(plan: Plan, client: &Client, output: &Output) -> Result<(), Fail
         },
         exam: plan.exam,
         batch: plan.batch,
-        node_min: plan.node_min,
         node_max: plan.node_max,
         reserve: plan.reserve.clone(),
     };

@@ -7,13 +7,10 @@ use protocol::{
 };
 use state::State;
 
-use crate::{Service, machines::heartbeats, prepare::venues::names::some_of, query::district_name};
-
-/// The first node version that is sent examiners' tests.
-const SERVED_SINCE: &str = "0.8.0";
+use crate::{Service, prepare::venues::names::some_of, query::district_name};
 
 /// Returns the warnings for an examiner's test that would be sat in `district` from `opens` to `closes`.
-pub(crate) async fn warnings(
+pub(crate) fn warnings(
     service: &Service,
     district: DistrictId,
     opens: Instant,
@@ -22,10 +19,7 @@ pub(crate) async fn warnings(
     let taken = service
         .centre
         .read(|state| taken_days(state, district, opens, closes));
-    taken
-        .into_iter()
-        .chain(too_old(service, district).await)
-        .collect()
+    Vec::from_iter(taken)
 }
 
 /// Returns whether `sitting` is a batch of an examiner's test that touches a day of the board.
@@ -52,25 +46,6 @@ fn taken_days(state: &State, district: DistrictId, opens: Instant, closes: Insta
             "the exam servers of {} are kept for another exam on {}, and start no test then; choose another day",
             district_name(state, district),
             some_of(days.into_iter().map(|day| day.to_string()))
-        )
-    })
-}
-
-/// Names the district's own nodes that are known to run a version which is sent no examiner's test.
-pub(crate) async fn too_old(service: &Service, district: DistrictId) -> Option<String> {
-    let sessions = heartbeats::all_sessions(service).await;
-    let old: Vec<_> = service.centre.read(|state| {
-        let old = state.nodes_at(district.into()).filter(|(id, _)| {
-            sessions
-                .get(id)
-                .is_some_and(|heard| heartbeats::is_older(heard, SERVED_SINCE))
-        });
-        old.map(|(_, row)| row.name.clone()).collect()
-    });
-    (!old.is_empty()).then(|| {
-        format!(
-            "these exam servers cannot hold a test until they run version {SERVED_SINCE}: {}; ask for their upgrade",
-            some_of(old)
         )
     })
 }

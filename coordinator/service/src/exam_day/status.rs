@@ -98,7 +98,7 @@ async fn status_with(service: &Service, attendance: &Attendance) -> (Status, Vec
                         continue;
                     }
                     let mut node = node_status(state, id, &row.name, sessions.get(&id), now);
-                    node.not_ready = not_ready(state, site, &node, &reasons, now);
+                    node.not_ready = not_ready(&node, &reasons);
                     health.fill_in(state, site, &mut node, now);
                     site.nodes.push(node);
                 }
@@ -201,28 +201,12 @@ fn latest(readiness: impl Iterator<Item = NodeReasons>) -> BTreeMap<NodeId, Vec<
     readiness.into_iter().map(|one| (one.node, one.reasons)).collect()
 }
 
-/// Returns why a connected node is not ready: the reasons that it reported, or else any sittings that refuse its
-/// version.
-fn not_ready(
-    state: &State,
-    site: &SiteStatus,
-    node: &NodeStatus,
-    readiness: &BTreeMap<NodeId, Vec<String>>,
-    now: Instant,
-) -> Vec<String> {
+/// Returns the reasons that a connected node has reported. An older node is not let in, so its last version speaks for it.
+fn not_ready(node: &NodeStatus, readiness: &BTreeMap<NodeId, Vec<String>>) -> Vec<String> {
     if node.wan != Wan::Connected {
-        return Vec::new();
+        return Vec::from_iter(crate::machines::heartbeats::needs_upgrade(&node.version));
     }
-    if let Some(reasons) = readiness.get(&NodeId(node.id)) {
-        return reasons.clone();
-    }
-    // This node's version does not report readiness, so check only whether the upcoming sittings accept that version.
-    site.coming(now)
-        .filter_map(|sitting| {
-            let why = state.versions_of(sitting.id)?.refuses(&node.version)?;
-            Some(format!("sitting {}: {why}", sitting.id))
-        })
-        .collect()
+    readiness.get(&NodeId(node.id)).cloned().unwrap_or_default()
 }
 
 fn coordinator_rows(service: &Service, answered: &[CoordinatorId]) -> Vec<CoordinatorRow> {

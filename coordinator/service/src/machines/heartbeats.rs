@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use cluster::sessions::{NodeSession, freshest, visitors::Visitors};
 use protocol::{
-    gate::VersionRange,
+    gate::Version,
     ids::{CoordinatorId, NodeId},
     time::Instant,
 };
@@ -39,11 +39,9 @@ pub(crate) fn is_connected(session: &NodeSession, now: Instant) -> bool {
     session.links > 0 && session.checkpoint.is_some() && silent_ms < CUT_AFTER_MS
 }
 
-/// Whether a node is known to run a version before `version`.
-pub(crate) fn is_older(session: &NodeSession, version: &str) -> bool {
-    let since = VersionRange {
-        min: version.into(),
-        max: String::new(),
-    };
-    !session.version.is_empty() && since.refuses(&session.version).is_some()
+/// Says that a node needs the upgrade, if the `version` that it last reported is older than this coordinator's.
+pub(crate) fn needs_upgrade(version: &str) -> Option<String> {
+    let own = env!("CARGO_PKG_VERSION");
+    (version.parse::<Version>().ok()? < own.parse().ok()?)
+        .then(|| format!("needs the upgrade from {version} to {own}, and delivers nothing until then"))
 }

@@ -1,6 +1,8 @@
-//! Finishes an upgrade: a person confirms that all machines run the new version and that none will be downgraded. From
-//! then on the centre proposes commands that older coordinators do not understand.
+//! Shows how far an upgrade is, and waits for its finish. The leader finishes it by itself.
 
+use std::time::Duration;
+
+use cluster::raft::UpgradeStep;
 use daemon::Clock;
 use futures::future::join_all;
 use link::TrustAnchor;
@@ -9,9 +11,14 @@ use ops_api::{
     exam_day::overview::GetVersions,
     machines::members::{FinishUpgrade, GetUpgrade},
 };
-use state::{Command, LEVEL};
+use protocol::ids::CoordinatorId;
 
 use crate::{Caller, Handler, Service, ServiceError, exam_day::status::alarms, machines::heartbeats};
+
+/// How long a request waits for the finish before it says what holds that up.
+const FINISH_WITHIN: Duration = Duration::from_secs(20);
+
+const LOOK_EVERY: Duration = Duration::from_millis(250);
 
 impl Handler for GetUpgrade {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
@@ -32,39 +39,53 @@ impl Handler for GetVersions {
 }
 
 impl Handler for FinishUpgrade {
-    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        let found = upgrade(&service).await;
-        let late: Vec<String> = found
-            .coordinators
-            .iter()
-            .filter(|one| !one.ready)
-            .map(|one| one.id.to_string())
-            .collect();
-        if !late.is_empty() {
-            return Err(ServiceError::conflict(format!(
-                "the upgrade is not finished: machine {} does not answer or runs an earlier version. Start it with this version, or remove it",
-                late.join(", ")
-            )));
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        let deadline = tokio::time::Instant::now() + FINISH_WITHIN;
+        while !alarms::is_upgrade_finished(&service) {
+            let steps = service.centre.upgrade_steps().await;
+            let needs_a_person =
+                |(_, step): &(_, _)| matches!(step, UpgradeStep::Behind | UpgradeStep::BackupFailed(_));
+            if steps.iter().any(needs_a_person) || tokio::time::Instant::now() >= deadline {
+                let why = waits_for(&steps).join("; ");
+                return Err(ServiceError::conflict(format!(
+                    "the upgrade is not finished: {why}"
+                )));
+            }
+            tokio::time::sleep(LOOK_EVERY).await;
         }
-        service
-            .propose(&caller, Command::FinishUpgrade { level: LEVEL })
-            .await?;
-        service
-            .wait_until_applied(|state| (state.level() >= LEVEL).then_some(()))
-            .await?;
         Ok(upgrade(&service).await)
     }
 }
 
+/// Says what an unfinished upgrade waits for.
+fn waits_for(steps: &[(CoordinatorId, UpgradeStep)]) -> Vec<String> {
+    let reason = |(id, step): &(CoordinatorId, UpgradeStep)| match step {
+        UpgradeStep::Switched => None,
+        UpgradeStep::Behind => Some(format!(
+            "machine {id} does not answer or runs an earlier version. Start it with this version, or remove it"
+        )),
+        UpgradeStep::OnTrial => Some(format!("machine {id} is still trying this version")),
+        UpgradeStep::BackingUp => Some(format!(
+            "machine {id} is writing a backup, after which the upgrade finishes by itself"
+        )),
+        UpgradeStep::BackupFailed(why) => Some(format!(
+            "machine {id} cannot write the backup, and tries again each minute: {why}"
+        )),
+    };
+    let mut reasons: Vec<String> = steps.iter().filter_map(reason).collect();
+    if reasons.is_empty() {
+        reasons.push("all machines have switched, and their leader is about to finish it".to_owned());
+    }
+    reasons
+}
+
 async fn upgrade(service: &Service) -> UpgradeState {
-    let (levels, sessions) = tokio::join!(
-        service.centre.who_knows_levels(),
-        heartbeats::all_sessions(service)
-    );
+    let (steps, sessions) = tokio::join!(service.centre.upgrade_steps(), heartbeats::all_sessions(service));
     let known = TrustAnchor::Trusted(service.certificates.endpoint.identity().authorities().clone());
     let members = service.centre.members();
-    let row = async |(id, ready)| {
-        let version = match members.iter().find(|member| member.id == id && ready) {
+    let row = async |(id, step)| {
+        let ready = step != UpgradeStep::Behind;
+        let version = match members.iter().find(|member| member.id == id) {
             _ if id == service.centre.id() => Some(env!("CARGO_PKG_VERSION").to_owned()),
             Some(member) => upkeep::centre::version_at(&member.link_address, &known).await,
             None => None,
@@ -86,9 +107,11 @@ async fn upgrade(service: &Service) -> UpgradeState {
         });
         nodes.collect()
     });
+    let finished = alarms::is_upgrade_finished(service);
     UpgradeState {
-        finished: alarms::is_upgrade_finished(service),
-        coordinators: join_all(levels.into_iter().map(row)).await,
+        finished,
+        waits_for: if finished { Vec::new() } else { waits_for(&steps) },
+        coordinators: join_all(steps.into_iter().map(row)).await,
         nodes,
     }
 }

@@ -9,8 +9,6 @@ use state::{Act, State, SubjectCommand, Terms, zone::ZoneCommand};
 use super::heartbeats;
 use crate::{Caller, Handler, Service, ServiceError, access::approvals, query::full_title};
 
-/// The first node version that follows the installation's zone.
-pub(crate) const FOLLOWED_SINCE: &str = "0.8.0";
 const SITTINGS_MAX: usize = 100;
 const NAMES_MAX: usize = 10;
 
@@ -52,19 +50,21 @@ pub(crate) async fn require_nodes(service: &Service) -> Result<(), ServiceError>
     let (sessions, now) = (heartbeats::all_sessions(service).await, service.now());
     let lacking: Vec<_> = service.centre.read(|state| {
         let joined = state.nodes().filter(|(_, row)| row.contact.is_some());
-        let why = |id| match sessions.get(&id).filter(|one| heartbeats::is_connected(one, now)) {
-            None => Some("is not connected".to_owned()),
-            Some(one) => heartbeats::is_older(one, FOLLOWED_SINCE).then(|| format!("runs {}", one.version)),
+        let is_connected = |id| {
+            sessions
+                .get(&id)
+                .is_some_and(|one| heartbeats::is_connected(one, now))
         };
-        joined
-            .filter_map(|(id, row)| Some(format!("{} {}", row.name, why(id)?)))
+        let silent = joined.filter(|(id, _)| !is_connected(*id));
+        silent
+            .map(|(_, row)| format!("{} is not connected", row.name))
             .collect()
     });
     if lacking.is_empty() {
         return Ok(());
     }
     Err(ServiceError::conflict(format!(
-        "a new time zone waits until every exam server is connected and runs {FOLLOWED_SINCE} or later: {}",
+        "a new time zone waits until every exam server is connected: {}",
         first_few(lacking, NAMES_MAX)
     )))
 }

@@ -13,12 +13,7 @@ use ops_api::{
         ListLostSittings, ListSittings, PlanSitting, PreviewSitting, ReplanSitting, TakeBackSitting,
     },
 };
-use protocol::{
-    gate::{Version, VersionRange},
-    hash::Hash,
-    ids::SittingId,
-    time::Instant,
-};
+use protocol::{gate::VersionRange, hash::Hash, ids::SittingId, time::Instant};
 use state::{
     Command, NewSitting, Outcome, State, SubjectCommand,
     plans::{PlanCommand, Replan},
@@ -33,12 +28,6 @@ use crate::{
     prepare::exams,
     query,
 };
-
-/// The first node version that supports electives. Older nodes never receive a paper with electives. Putting this
-/// minimum in the sitting's plan makes their status explain why they are not ready.
-const ELECTIVES_SINCE: &str = "0.4.0";
-/// The first node version that supports exams. Older nodes never receive an exam's candidates.
-const EXAMS_SINCE: &str = "0.5.0";
 
 impl Handler for ListSittings {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
@@ -77,26 +66,10 @@ impl Handler for PlanSitting {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let request = self.body;
         let sitting = new_sitting(&service, &request)?;
-        let mut versions = VersionRange {
-            min: request.node_min,
+        let versions = VersionRange {
+            min: String::new(),
             max: request.node_max,
         };
-        if request.exam.is_some() && (versions.min.is_empty() || is_older(&versions.min, EXAMS_SINCE)) {
-            versions.min = EXAMS_SINCE.into();
-        }
-        if versions.min.is_empty()
-            && service
-                .centre
-                .read(|state| state.electives(sitting.paper).is_some())
-        {
-            versions.min = ELECTIVES_SINCE.into();
-        }
-        if is_older(&versions.max, &versions.min) {
-            return Err(ServiceError::bad_request(format!(
-                "no exam server's version is at least {} and at most {}; swap the two",
-                versions.min, versions.max
-            )));
-        }
         let reserve = request.reserve.as_deref().map(paper_ref).transpose()?;
         let warnings = warnings::of(&service, sitting.clone().numbered(SittingId(0)), reserve).await?;
         let command = if let Some(reserve) = reserve {
@@ -176,10 +149,6 @@ impl Handler for ReplanSitting {
             warnings,
         })
     }
-}
-
-fn is_older(one: &str, other: &str) -> bool {
-    matches!((one.parse::<Version>(), other.parse()), (Ok(one), Ok(other)) if one < other)
 }
 
 fn new_sitting(service: &Service, request: &CreateSitting) -> Result<NewSitting, ServiceError> {

@@ -24,6 +24,8 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 const REPLY_BYTES_MAX: usize = 2 * (PAGE_BYTES + LIST_BYTES_MAX);
 const REASON_CHARS_MAX: usize = 300;
 
+const VERSION: &str = env!("CARGO_PKG_VERSION");
+
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum PortalError {
     /// The portal's address or its CA certificate is unusable.
@@ -32,6 +34,9 @@ pub(crate) enum PortalError {
     /// The portal did not respond, or refused the call.
     #[error("{0}")]
     Failed(String),
+    /// The portal runs this version, which is not the centre's.
+    #[error("it runs version {0}, and gets nothing until it has the main server's {VERSION}; upgrade it")]
+    OtherVersion(String),
     #[error("the file for the portal cannot be read: {0}")]
     Read(#[from] std::io::Error),
 }
@@ -71,8 +76,13 @@ impl Client {
         })
     }
 
+    /// Fails for a portal of another version. Every exchange begins here, so such a portal gets nothing.
     pub(crate) async fn status(&self) -> Result<Status, PortalError> {
-        json(&send(self.request(Method::GET, "status").timeout(STATUS_TIMEOUT)).await?)
+        let status: Status = json(&send(self.request(Method::GET, "status").timeout(STATUS_TIMEOUT)).await?)?;
+        if status.version != VERSION {
+            return Err(PortalError::OtherVersion(quoted(&status.version)));
+        }
+        Ok(status)
     }
 
     /// Returns the revisions of the next tests that the portal has. `after` must have the form of an exam's name.

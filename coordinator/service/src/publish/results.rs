@@ -46,6 +46,6 @@ pub(crate) use self::{
     },
     rules::{check_scale, preview as preview_rules},
     sheets::ResultCaches,
-    stored::{asked_at, format_of},
+    stored::asked_at,
     trials::{analysis, findings, key_effects, sheet_effects, with_status},
 };

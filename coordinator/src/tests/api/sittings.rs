@@ -33,8 +33,8 @@ async fn a_doubtful_plan_gets_warnings_and_a_withdrawn_sitting_is_marked() {
     assert_eq!(plan([-90, -1], "Pune").await, [PlanWarning::ClosesInPast]);
     let districts = vec!["Beed".into()];
     assert_eq!(plan([0, 60], "all").await, [PlanWarning::NoNode { districts }]);
-    for (max, exit_code) in [("0.10.0", 0), ("0.9.0", 4)] {
-        let line = "sitting create --paper 1v1 --title T --opens now --closes +1h --duration 1h --districts all --node-min 0.10.0 --node-max";
+    for (max, exit_code) in [("0.10.0", 0), ("new", 4)] {
+        let line = "sitting create --paper 1v1 --title T --opens now --closes +1h --duration 1h --districts all --node-max";
         let words: Vec<&str> = line.split(' ').chain([max]).collect();
         assert_eq!(cluster.ctl(&words).await, exit_code);
     }

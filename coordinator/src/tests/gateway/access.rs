@@ -5,7 +5,7 @@ use link::{Fingerprint, Identity, Limits, join_connect};
 use ops_api::{OFFICER_HEADER, Permission, Status};
 use protocol::{
     feed::Document,
-    ids::{Revision, Sequence},
+    ids::Sequence,
     time::Instant,
     watermark::Watermark,
     wire::{
@@ -127,9 +127,9 @@ async fn a_node_hears_of_its_own_district_alone() {
 }
 
 async fn feed(link: &link::Connection) -> Vec<Document> {
-    let mut feed = open(link, Open::Feed { after: Revision(0) }).await;
+    let mut feed = open(link, Open::Follow(Vec::new())).await;
     let mut documents = Vec::new();
-    while let FeedMessage::Entry(entry) = receive(&mut feed).await {
+    while let FeedMessage::Instead(entry) | FeedMessage::Entry(entry) = receive(&mut feed).await {
         documents.push(entry.document);
     }
     documents
@@ -193,10 +193,7 @@ async fn a_machine_without_a_certificate_may_only_join() {
         .await
         .unwrap();
     let mut stream = guest.open().await.unwrap();
-    stream
-        .send_message(&Open::Feed { after: Revision(0) })
-        .await
-        .unwrap();
+    stream.send_message(&Open::Follow(Vec::new())).await.unwrap();
     let answer = tokio::time::timeout(crate::harness::LONG, stream.recv_message::<JoinAnswer>()).await;
     let answer = answer.expect("it is sent away");
     assert!(!matches!(answer, Ok(Some(JoinAnswer::Joined(_)))), "{answer:?}");

@@ -3,10 +3,7 @@
 use std::time::Duration;
 
 use cluster::raft::MemberRole;
-use protocol::{
-    ids::Revision,
-    wire::centre::{FeedMessage, Open},
-};
+use protocol::wire::centre::{FeedMessage, Open};
 use tokio::time::{sleep, timeout};
 
 use super::steps::{Linked, open, receive};
@@ -26,7 +23,7 @@ async fn a_coordinator_that_is_cut_off_stops_saying_that_the_feed_is_up_to_date(
         }
     };
     timeout(LONG, both_vote).await.expect("both come to vote");
-    let mut feed = open(&link, Open::Feed { after: Revision(0) }).await;
+    let mut feed = open(&link, Open::Follow(Vec::new())).await;
     while !matches!(receive(&mut feed).await, FeedMessage::UpToDate(_)) {}
 
     second.shutdown.cancel();

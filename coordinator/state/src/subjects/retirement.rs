@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use numbered::numbered;
 use protocol::{
     exam::{EntrantsPage, ExamId},
-    feed::{Document, DocumentKey, EXAMS_SINCE, Retired, RetiredTests, RosterPage, TESTS_SINCE},
+    feed::{Document, DocumentKey, Retired, RetiredTests, RosterPage},
     ids::{CandidateId, DistrictId, PaperRef, Revision, SittingId},
     site::Site,
     time::Instant,
@@ -57,16 +57,13 @@ pub enum RetirementCommand {
     Review(DistrictId) = 0,
 }
 
-/// The reader of a feed. Converting from a `Site` or `DistrictId` assumes nodes of the current version.
+/// The reader of a feed. Converting from a `Site` or `DistrictId` includes the examiners' tests.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Audience {
     /// The site whose documents the nodes receive.
     pub site: Site,
-    /// Whether the nodes understand retirement. Older nodes would mistake it for a restored centre, so they receive
-    /// everything.
-    pub knows_retirement: bool,
-    /// Whether the nodes can tell a test from an exam of the board. Other nodes receive no examiner's test.
-    pub knows_tests: bool,
+    /// Whether the examiners' tests are included, which a venue's nodes never get.
+    pub with_tests: bool,
 }
 
 /// Everything that is retired from a district's feed.
@@ -92,20 +89,12 @@ struct RetirementRow {
     pages: BTreeMap<u32, Revision>,
 }
 
-impl Audience {
-    /// Returns the audience for a node that speaks this version of the link protocol.
-    pub fn on_link(site: Site, version: u16) -> Self {
-        Self {
-            site,
-            knows_retirement: version >= EXAMS_SINCE,
-            knows_tests: version >= TESTS_SINCE,
-        }
-    }
-}
-
 impl From<Site> for Audience {
     fn from(site: Site) -> Self {
-        Self::on_link(site, TESTS_SINCE)
+        Self {
+            site,
+            with_tests: true,
+        }
     }
 }
 
@@ -209,8 +198,7 @@ impl State {
     }
 
     fn retirement(&self, audience: Audience) -> Option<&RetirementRow> {
-        let row = self.subjects.retirements.by_district.get(&audience.site.district);
-        row.filter(|_| audience.knows_retirement)
+        self.subjects.retirements.by_district.get(&audience.site.district)
     }
 
     /// Returns what is retired in a district now, and what should be retired at time `at`. A sitting is retired only

@@ -143,13 +143,16 @@ fn of_examiners(command: ExaminerCommand) -> Command {
 }
 
 #[test]
-fn a_test_goes_only_to_its_districts_new_nodes_and_its_notice_goes_first() {
+fn a_test_goes_only_to_its_districts_nodes_and_its_notice_goes_first() {
     let mut years = Years::new();
     let before = years.state.revision();
     let exam = years.hold("test-a");
-    let old = Audience::on_link(PUNE.into(), 15);
+    let without = Audience {
+        with_tests: false,
+        ..PUNE.into()
+    };
     let venue: Site = Venue::site_named(PUNE, "School");
-    for other in [MUMBAI.into(), venue.into(), old] {
+    for other in [MUMBAI.into(), venue.into(), without] {
         assert_eq!(years.keys(other, before), []);
     }
     let keys = years.keys(PUNE, before);

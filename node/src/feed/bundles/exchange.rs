@@ -11,7 +11,7 @@ use futures::{future::join_all, stream};
 use link::{Connection, Endpoint, Expect, FramedStream, PeerName};
 use protocol::{
     bundle::{BundleError, Head},
-    feed::{BUNDLES_SINCE, NodeEntry},
+    feed::NodeEntry,
     ids::NodeId,
     wire::peer::{BundleAnswer, Open},
 };
@@ -195,16 +195,11 @@ impl Exchange {
         let Ok(connection) = dial(&self.endpoint, &peer.link_address, expected, DIAL_MAX).await else {
             return Delivery::Pending;
         };
-        let answer = if connection.protocol_version() < BUNDLES_SINCE {
-            let why = "it runs an earlier version, which takes no bundles; upgrade it";
-            Ok(BundleAnswer::Refused(why.into()))
-        } else {
-            let sent = connection
-                .progress()
-                .timeout(SILENCE_MAX, self.send(&connection, head, path))
-                .await;
-            sent.unwrap_or_else(|silent| Err(silent.into()))
-        };
+        let sent = connection
+            .progress()
+            .timeout(SILENCE_MAX, self.send(&connection, head, path))
+            .await;
+        let answer = sent.unwrap_or_else(|silent| Err(silent.into()));
         connection.close("the bundle was offered");
         match answer {
             Ok(BundleAnswer::Held) => Delivery::Held,

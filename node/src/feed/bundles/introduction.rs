@@ -9,10 +9,7 @@ use link::Connection;
 use protocol::{
     bundle::Head,
     feed::NodeEntry,
-    wire::{
-        centre::{BlobAnswer, Open},
-        checkup::CHECKUP_SINCE,
-    },
+    wire::centre::{BlobAnswer, Open},
 };
 use store::whole_file;
 use tokio::time::sleep;
@@ -74,9 +71,7 @@ impl Exchange {
         held: &mut Option<Head>,
     ) -> bool {
         let mut is_well = true;
-        let centre = uplink
-            .linked()
-            .filter(|link| link.protocol_version() >= CHECKUP_SINCE);
+        let centre = uplink.linked();
         if let Some(centre) = centre.filter(|_| !held.as_ref().is_some_and(|head| self.is_current(head))) {
             match self.fetch(&centre).await {
                 Ok(head) => {

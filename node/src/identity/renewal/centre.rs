@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use link::{Connection, Endpoint};
 use protocol::wire::{
-    centre::{AUTHORITIES_SINCE, Open},
+    centre::Open,
     renewal::{CertificatesInUse, RenewalAnswer, RenewalRequest, Renewed},
 };
 use tokio::{
@@ -58,12 +58,11 @@ pub(super) async fn report_loop(uplink: Uplink, mut status: watch::Receiver<Rene
     loop {
         let connection = uplink.connection().await;
         let used = status.borrow_and_update().used;
-        let is_done = connection.protocol_version() < AUTHORITIES_SINCE
-            || connection
-                .progress()
-                .timeout(SILENCE_MAX, report(&connection, used))
-                .await
-                == Ok(Some(true));
+        let is_done = connection
+            .progress()
+            .timeout(SILENCE_MAX, report(&connection, used))
+            .await
+            == Ok(Some(true));
         tokio::select! {
             Ok(()) = status.changed() => {}
             _ = connection.closed() => {}

@@ -5,7 +5,7 @@ use std::time::Duration;
 use bytes::Bytes;
 
 use super::*;
-use crate::{DatagramError, MEMBER_PROTOCOLS};
+use crate::{DatagramError, LINK_VERSION, MEMBER_PROTOCOLS};
 
 #[tokio::test]
 async fn two_members_talk_and_know_each_other_by_certificate() {
@@ -13,8 +13,8 @@ async fn two_members_talk_and_know_each_other_by_certificate() {
     let (dialled, answered) = two.linked().await;
     assert_eq!(dialled.peer(), COORDINATOR);
     assert_eq!(answered.peer(), NODE);
-    assert_eq!(dialled.protocol_version(), 17);
-    assert!(MEMBER_PROTOCOLS[0].ends_with("/17"));
+    assert_eq!(dialled.protocol_version(), LINK_VERSION);
+    assert_eq!(MEMBER_PROTOCOLS[0], format!("pariksha/{LINK_VERSION}"));
     assert_eq!(answered.remote_address(), two.node.local_addr().unwrap());
 
     let mut asking = dialled.open().await.unwrap();

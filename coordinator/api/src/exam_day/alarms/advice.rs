@@ -26,7 +26,7 @@ impl Alarm {
             Kind::CaBeingReplaced => ": `parikshactl ca show` says what is left to do".into(),
             Kind::CaEnds { .. } => ". Replace it: `parikshactl ca replace`".into(),
             Kind::WebCertificateEnds { .. } => ". Renew it: `parikshactl web renew`".into(),
-            Kind::UpgradeUnfinished => ": when all machines run well with it, give `parikshactl upgrade finish`. Until then each can go back to the version before".into(),
+            Kind::UpgradeUnfinished => ": `parikshactl upgrade finish` says what holds it up".into(),
             Kind::TooFewCoordinators { .. } => ". Add the next: `parikshactl coordinator invite`".into(),
             Kind::Unreplicated { .. } => ". Have the district give `pariksha-node doctor` on both".into(),
             Kind::SittingNotDelivered { .. } => {

@@ -210,6 +210,7 @@ fn every_question() {
                 after: Sequence(7),
             },
         ),
+        ("16", PeerRequest::Upgrade),
     ];
     check_variants(&table.map(|(bytes, ask)| (bytes, Printed(ask))));
 }
@@ -294,7 +295,11 @@ fn every_answer() {
         ),
         ("14 01 050e 01 0000", PeerResponse::Checkups(vec![checkup()])),
     ];
-    let all = table.into_iter().chain(answers_on_storage());
+    let upgrade = (
+        "19 04 0178",
+        PeerResponse::Upgrade(crate::raft::UpgradeStep::BackupFailed("x".into())),
+    );
+    let all = table.into_iter().chain(answers_on_storage()).chain([upgrade]);
     let printed: Vec<_> = all.map(|(bytes, answer)| (bytes, Printed(answer))).collect();
     check_variants(&printed);
 }

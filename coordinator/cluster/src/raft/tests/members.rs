@@ -1,5 +1,6 @@
 //! Members that move, leave or are lost.
 
+use crate::raft::UpgradeStep;
 use protocol::{feed::CoordinatorEntry, hash::Hash, ids::NodeId};
 
 use super::*;
@@ -115,8 +116,8 @@ async fn what_earlier_coordinators_do_not_know_waits_for_the_end_of_the_upgrade(
         matches!(early, Err(ProposeError::UpgradeNotFinished(_))),
         "{early:?}"
     );
-    let ready = cluster.centre(2).who_knows_levels().await;
-    assert_eq!(ready, [(CoordinatorId(1), true), (CoordinatorId(2), true)]);
+    let ready = cluster.centre(2).upgrade_steps().await;
+    assert_eq!(ready, [1, 2].map(|id| (CoordinatorId(id), UpgradeStep::Switched)));
     let finish = Command::FinishUpgrade { level: state::LEVEL };
     cluster.give(2, finish).await;
     cluster.agreed(&[1, 2]).await;
@@ -124,8 +125,12 @@ async fn what_earlier_coordinators_do_not_know_waits_for_the_end_of_the_upgrade(
     let unknown = Rejection::UnknownNode(NodeId(7));
     assert!(matches!(now, Err(ProposeError::Rejected(why)) if why == unknown));
     cluster.stop(1).await;
-    let ready = cluster.centre(2).who_knows_levels().await;
-    assert_eq!(ready[0], (CoordinatorId(1), false), "it does not answer");
+    let ready = cluster.centre(2).upgrade_steps().await;
+    assert_eq!(
+        ready[0],
+        (CoordinatorId(1), UpgradeStep::Behind),
+        "it does not answer"
+    );
     cluster.stop_all().await;
 }
 

@@ -121,22 +121,6 @@ fn the_signs_of_gift_and_of_documents_are_text_where_they_can_be_nothing_else() 
             r#""Hamlet" is by ["a" or "b" / c]"#,
         ),
         (Format::Gift, "S {=C# ~Java}", "[C# / Java]"),
-        (
-            Format::Gift,
-            "What prints?\n// x = 1\nprint(x) {=a ~b}",
-            "line 2 begins with `//`",
-        ),
-        (
-            Format::Gift,
-            "What prints?\n\\// none\nprint(x) {=a ~b}",
-            "// none",
-        ),
-        (Format::Gift, "::N::\n// old\nS {\n// why\n=a ~b}", "S [a / b]"),
-        (Format::Gift, "S {=COUNT(*)}", "can be a sign"),
-        (Format::Text, "1. Five is ____.\nAns: 0101", "a number or a text"),
-        (Format::Text, "1. Five is ____.\nAns: `0101`", "= 0101 "),
-        (Format::Text, "1. The speed is ____.\nAns: 5 m/s", "= 5 m/s "),
-        (Format::Text, "1. Was?\na) x\nb) y\nAntwort: b", "= y "),
         (Format::Gift, "S {=Paris#Right ~Rome#No}", "[Paris / Rome]"),
         (Format::Gift, "S {\n=F = ma\n~F=mv\n}", "[F = ma / F=mv]"),
         (Format::Gift, "S {\n=a ~b\n~c ~d\n}", "[a / b / c / d]"),
@@ -317,4 +301,29 @@ fn a_file_whose_right_option_is_always_first_does_not_give_that_away() {
             .problem
             .starts_with("option A is right in nearly every question")
     );
+}
+
+#[test]
+fn comments_wildcards_and_blanks_are_read_in_one_way_or_refused() {
+    for (format, file, expected) in [
+        (
+            Format::Gift,
+            "What prints?\n// x = 1\nprint(x) {=a ~b}",
+            "line 2 begins with `//`",
+        ),
+        (
+            Format::Gift,
+            "What prints?\n\\// none\nprint(x) {=a ~b}",
+            "// none",
+        ),
+        (Format::Gift, "::N::\n// old\nS {\n// why\n=a ~b}", "S [a / b]"),
+        (Format::Gift, "S {=COUNT(*)}", "can be a sign"),
+        (Format::Text, "1. Five is ____.\nAns: 0101", "a number or a text"),
+        (Format::Text, "1. Five is ____.\nAns: `0101`", "= 0101 "),
+        (Format::Text, "1. The speed is ____.\nAns: 5 m/s", "= 5 m/s "),
+        (Format::Text, "1. Was?\na) x\nb) y\nAntwort: b", "= y "),
+    ] {
+        let found = first(format, "en", file);
+        assert!(found.contains(expected), "{file}: {found}");
+    }
 }

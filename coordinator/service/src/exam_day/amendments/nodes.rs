@@ -3,13 +3,10 @@
 use std::collections::BTreeSet;
 
 use ops_api::exam_day::amendments::{PreviewWarning, PreviewWarningKind as Kind};
-use protocol::{gate::VersionRange, site::Site, sitting::Sitting};
+use protocol::{site::Site, sitting::Sitting};
 use state::{Change, ChangePlan, State};
 
 use crate::{Service, machines::heartbeats, prepare::venues::names::some_of};
-
-/// The first node version that applies changes to sittings and serves resits.
-const FOLLOWS_SINCE: &str = "0.3.0";
 
 /// Returns the sites that `plan` affects. A venue that has not been amended separately follows its district.
 pub(super) fn changed_sites(state: &State, original: &Sitting, plan: &ChangePlan) -> BTreeSet<Site> {
@@ -21,15 +18,10 @@ pub(super) fn changed_sites(state: &State, original: &Sitting, plan: &ChangePlan
         .collect()
 }
 
-/// Warns about the nodes at `sites` that are too old or not connected. `ways` names, for the message, how the change
+/// Warns about the nodes at `sites` that are not connected. `ways` names, for the message, how the change
 /// can reach an offline node.
 pub(super) async fn warnings(service: &Service, sites: &BTreeSet<Site>, ways: &str) -> Vec<PreviewWarning> {
     let (sessions, now) = (heartbeats::all_sessions(service).await, service.now());
-    let following = VersionRange {
-        min: FOLLOWS_SINCE.into(),
-        max: String::new(),
-    };
-    let (mut old, mut unheard) = (Vec::new(), Vec::new());
     let nodes: Vec<_> = service.centre.read(|state| {
         let joined = sites
             .iter()
@@ -37,27 +29,21 @@ pub(super) async fn warnings(service: &Service, sites: &BTreeSet<Site>, ways: &s
             .filter(|(_, row)| row.contact.is_some());
         joined.map(|(id, row)| (id, row.name.clone())).collect()
     });
-    for (id, name) in nodes {
-        match sessions.get(&id) {
-            Some(heard) if !heard.version.is_empty() && following.refuses(&heard.version).is_some() => {
-                old.push(name);
-            }
-            Some(heard) if heartbeats::is_connected(heard, now) => {}
-            Some(_) | None => unheard.push(name),
-        }
-    }
-    let old = (!old.is_empty()).then(|| PreviewWarning {
-        kind: Kind::NodesTooOld,
-        text: format!(
-            "these exam servers cannot follow until they run version {FOLLOWS_SINCE}: {}",
-            some_of(old)
-        ),
-    });
+    let is_heard = |id| {
+        sessions
+            .get(&id)
+            .is_some_and(|heard| heartbeats::is_connected(heard, now))
+    };
+    let unheard: Vec<_> = nodes
+        .into_iter()
+        .filter(|(id, _)| !is_heard(*id))
+        .map(|(_, name)| name)
+        .collect();
     let unheard = (!unheard.is_empty()).then(|| PreviewWarning {
         kind: Kind::NodesNotHeard,
         text: format!("not heard: {}. They follow when their line is back, or by {ways}. Their counts may be out of date", some_of(unheard)),
     });
-    old.into_iter().chain(unheard).collect()
+    Vec::from_iter(unheard)
 }
 
 /// Returns, as text for a warning, the ways in which a change can reach an offline node.

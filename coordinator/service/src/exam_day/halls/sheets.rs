@@ -8,7 +8,6 @@ use ops_api::{
     exam_day::halls::{HallExam, HallSheet, HallSheets, MakeHallSheets},
 };
 use protocol::{
-    feed::NodeEntry,
     hall::{Day, Hall, extra_digits},
     hash::Hash,
     ids::{CandidateId, DistrictId},
@@ -19,12 +18,10 @@ use state::{Command, Entrant, Group, State, Terms};
 use crate::{
     Caller, Handler, Remedy, Service, ServiceError, blocking,
     exam_day::days::parse_day,
-    machines::{districts, heartbeats, zone},
+    machines::districts,
     query::{CANDIDATES_AT_ONCE, district_name, full_title, working_roster},
 };
 
-/// The first node version that serves the hall page.
-const SERVED_SINCE: &str = "0.4.0";
 /// The maximum number of days for which one hall gets sheets in one request. A sitting may stay open for months.
 pub(super) const DAYS_MAX: usize = 7;
 const SHEETS_MAX: usize = 20_000;
@@ -49,10 +46,8 @@ impl Handler for MakeHallSheets {
             )
             .remedy(Remedy::FinishUpgrade));
         }
-        let mut nodes = service.centre.read(State::directory).nodes;
         let is_wanted = move |district| scope.sees(district) && only.is_none_or(|only| only == district);
-        nodes.retain(|node| is_wanted(node.district));
-        let mut warnings = Vec::from_iter(too_old(&service, &nodes).await);
+        let mut warnings = Vec::new();
         let (worker, ids) = (
             service.clone(),
             service.centre.read(|state| working_roster(state, service.now())),
@@ -275,25 +270,6 @@ fn exams(
         }
     }
     days
-}
-
-async fn too_old(service: &Service, nodes: &[NodeEntry]) -> Option<String> {
-    let sessions = heartbeats::all_sessions(service).await;
-    let (since, lack) = if service.zone().is_india() {
-        (SERVED_SINCE, "have no hall page")
-    } else {
-        (
-            zone::FOLLOWED_SINCE,
-            "count their days in India's time, and may refuse these codes,",
-        )
-    };
-    let is_old = |node: &&NodeEntry| {
-        sessions
-            .get(&node.id)
-            .is_some_and(|heard| heartbeats::is_older(heard, since))
-    };
-    let old = distinct(nodes.iter().filter(is_old).map(|node| &node.name));
-    (!old.is_empty()).then(|| format!("these exam servers {lack} until they run version {since}: {old}"))
 }
 
 fn distinct<'a>(names: impl Iterator<Item = &'a String>) -> String {

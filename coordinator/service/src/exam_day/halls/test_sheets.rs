@@ -15,10 +15,7 @@ use super::{
     sheets::{DAYS_MAX, addresses, telephone_key},
 };
 use crate::{
-    Caller, Handler, Service, ServiceError,
-    exam_day::{board_days, days::parse_day},
-    lookup,
-    query::district_name,
+    Caller, Handler, Service, ServiceError, exam_day::days::parse_day, lookup, query::district_name,
 };
 
 /// A test, with what its codes are derived from.
@@ -40,7 +37,7 @@ impl Handler for MakeTestSheets {
         }
         Ok(HallSheets {
             sheets,
-            warnings: Vec::from_iter(board_days::too_old(&service, test.district).await),
+            warnings: Vec::new(),
         })
     }
 }

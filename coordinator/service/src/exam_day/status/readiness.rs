@@ -26,7 +26,7 @@ use protocol::{
 use state::State;
 
 use super::{attendance::Attendance, sites::SiteStatus};
-use crate::{Service, query::district_name};
+use crate::{Service, machines::heartbeats, query::district_name};
 
 /// How long a drill (a site's self-test) stays valid. It shows only that the site worked at the time.
 const DRILL_COUNTS_DAYS: i64 = 30;
@@ -212,6 +212,9 @@ fn of_node(
     if node.last_heard_seconds.is_none() {
         return vec![(Gap::NotHeard, "was not heard yet".into())];
     }
+    if let Some(why) = heartbeats::needs_upgrade(&node.version) {
+        return vec![(Gap::Other, why)];
+    }
     let (mut gaps, preparation) = (Vec::new(), said.of_node(node));
     if let Some(sitting) = site
         .coming(now)
@@ -253,13 +256,7 @@ fn of_node(
     if gaps.is_empty() && !node.not_ready.is_empty() {
         gaps.push((Gap::Other, format!("says: {}", node.not_ready.join("; "))));
     } else if preparation.is_none() {
-        gaps.push((
-            Gap::Other,
-            format!(
-                "runs version {}, and has not said how it is prepared",
-                node.version
-            ),
-        ));
+        gaps.push((Gap::Other, "has not said how it is prepared".into()));
     }
     if node.wan != Wan::Connected {
         gaps.push((

@@ -14,7 +14,7 @@ use protocol::{
     ids::DistrictId,
     site::Site,
 };
-use state::{State, retirement::Audience};
+use state::State;
 
 use crate::{Caller, Handler, Remedy, Service, ServiceError, blocking, machines::districts};
 
@@ -45,7 +45,7 @@ impl Handler for GetBundle {
             file_key: rand::random(),
             ephemeral: rand::random(),
         };
-        let snapshot = settled(&service, service.gateway.bundle_audience(site)).await?;
+        let snapshot = settled(&service, site).await?;
         let (name, revision) = (snapshot.district_name.clone(), snapshot.revision.0);
         let pieces = blocking::run(move || bundle::write(snapshot, &keys.public, secrets)).await?;
         let pieces = pieces.map_err(|error| match error {
@@ -87,11 +87,10 @@ fn requested_site(state: &State, district: DistrictId, venue: Option<&str>) -> R
 /// Returns a snapshot of the feed once the leader has added the entries that follow a change (the hashes that nodes
 /// need to serve a sitting, and check values), which normally takes under a second. A bundle without them would leave
 /// the nodes not ready, or unable to check officers' key shares, until somebody travels there again.
-async fn settled(service: &Service, audience: Audience) -> Result<Snapshot, ServiceError> {
+async fn settled(service: &Service, site: Site) -> Result<Snapshot, ServiceError> {
     for _ in 0..SETTLE_TRIES {
         let (centre, now) = (service.centre.clone(), service.now());
-        let read =
-            move |state: &State| settled_feed(state, audience, now).map(|feed| with_papers(state, feed));
+        let read = move |state: &State| settled_feed(state, site, now).map(|feed| with_papers(state, feed));
         if let Some(snapshot) = blocking::run(move || centre.read(read)).await? {
             return snapshot;
         }

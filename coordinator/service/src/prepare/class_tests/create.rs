@@ -159,7 +159,6 @@ fn sittings(plan: &ClassTestPlan, papers: &[PaperRef]) -> Vec<PlanSitting> {
             duration_ms: plan.duration_ms,
             districts: vec![plan.district.clone()],
             batch: String::new(),
-            node_min: String::new(),
             node_max: String::new(),
             reserve: None,
             exam: Some(plan.name.clone()),

@@ -119,7 +119,7 @@ impl Plan {
         if caller.examiner().is_some() {
             for batch in &plan.reply.batches {
                 let (opens, closes) = (Instant(batch.opens), Instant(batch.closes));
-                let mut found = board_days::warnings(service, plan.district, opens, closes).await;
+                let mut found = board_days::warnings(service, plan.district, opens, closes);
                 found.retain(|one| !plan.reply.warnings.contains(one));
                 plan.reply.warnings.extend(found);
             }

@@ -66,9 +66,6 @@ impl Handler for SchedulePublication {
         service
             .propose(&caller, command(PortalCommand::Schedule(exam, number, new)))
             .await?;
-        let worker = service.clone();
-        let format =
-            blocking::run(move || crate::publish::results::format_of(&worker, exam, number)).await??;
         let warnings = service.wait_until_applied(|state| {
             (timing(state, exam, number) == Some(new)).then(|| warnings(state, (exam, number), new))
         });
@@ -77,7 +74,7 @@ impl Handler for SchedulePublication {
             objections_until: objections_until.map(|until| until.0),
             warnings: [
                 warnings.await?,
-                crate::publish::portal_versions::warnings(&service, Some(format)),
+                crate::publish::portal_versions::warnings(&service),
             ]
             .concat(),
         })

@@ -63,22 +63,28 @@ pub(super) async fn ask(
     client: Result<&Client, &PortalError>,
 ) -> PortalRow {
     let said = match client {
-        Ok(client) => client.status().await.map_err(|error| error.to_string()),
-        Err(error) => Err(error.to_string()),
+        Ok(client) => client.status().await,
+        Err(error) => return silent_row(portal, Some(error.to_string())),
     };
-    if let Ok(said) = &said {
-        let mut versions = service
+    let versions = || {
+        service
             .caches
             .portal_versions
             .lock()
-            .unwrap_or_else(std::sync::PoisonError::into_inner);
-        versions.insert(portal.url.clone(), said.version.clone());
+            .unwrap_or_else(std::sync::PoisonError::into_inner)
+    };
+    match &said {
+        Ok(_) => drop(versions().remove(&portal.url)),
+        Err(PortalError::OtherVersion(version)) => {
+            drop(versions().insert(portal.url.clone(), version.clone()));
+        }
+        Err(_) => {}
     }
     match said {
         Ok(said) => service
             .centre
             .read(|state| row(state, portal, &said, service.now())),
-        Err(why) => silent_row(portal, Some(why)),
+        Err(why) => silent_row(portal, Some(why.to_string())),
     }
 }
 

@@ -59,7 +59,6 @@ impl TestSync<'_> {
         if self.service.centre.read(State::shown_tests).0 == 0 {
             return Ok(0);
         }
-        // A portal up to 0.7.0 reports no tests, and gets none.
         let Some(said) = self.client.status().await.ok().and_then(|status| status.tests) else {
             return Ok(0);
         };

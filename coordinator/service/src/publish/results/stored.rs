@@ -146,8 +146,3 @@ pub(super) fn last_final(service: &Service, exam: ExamId) -> Option<state::resul
         )
     })
 }
-
-/// Returns the format version in which a publication is signed. Blocks the thread.
-pub(crate) fn format_of(service: &Service, exam: ExamId, number: u32) -> Result<u16, ServiceError> {
-    Ok(read(service, exam, &row(service, exam, number)?)?.manifest.format)
-}

@@ -14,6 +14,7 @@ use protocol::{
 use service::host_token;
 use state::{Command, LEVEL};
 use tempfile::TempDir;
+use upkeep::upgrade::{BACKUP_BEFORE_FINISH, TRIAL_MARKER};
 
 use super::super::steps::foreign_identity;
 use crate::{
@@ -64,6 +65,7 @@ async fn found(level: u16, link: &Endpoint) -> Cluster {
     let founding = founding_file::read(&data).unwrap().unwrap();
     founding_file::remove(&data).unwrap();
     founding_file::write(&data, &district).unwrap();
+    fs::write(data.join(TRIAL_MARKER), "").unwrap();
     let cluster = start(directory, "lost", ContextFile::read(&data).unwrap().unwrap()).await;
     for command in [founding, Command::FinishUpgrade { level }, district] {
         cluster.running.centre().propose("test", command).await.unwrap();
@@ -126,24 +128,45 @@ async fn a_running_machine_keeps_its_names_and_a_restore_elsewhere_frees_them() 
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn after_a_restore_of_older_data_the_end_of_the_upgrade_frees_the_names() {
+async fn after_a_restore_of_older_data_the_upgrade_finishes_and_frees_the_names() {
     let link = stranger();
     let cluster = restore_elsewhere(found(LEVEL_OF_0_7_0, &link).await, &link).await;
-    let token = cluster.node_token("pune-1", "Pune").await;
-    let refusal = cluster
-        .join_node_as(&token, as_the_lost_machine)
-        .await
-        .err()
-        .unwrap();
-    assert!(
-        refusal.contains("`parikshactl upgrade finish` frees the old one") && !refusal.contains("remove"),
-        "{refusal}"
-    );
-
     assert_eq!(cluster.ctl(&["upgrade", "finish"]).await, 0);
     cluster
         .until(|state| (state.history_id() != HistoryId::default()).then_some(()))
         .await;
+    let token = cluster.node_token("pune-1", "Pune").await;
     cluster.join_node_as(&token, as_the_lost_machine).await.unwrap();
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_upgrade_waits_for_the_end_of_the_trial_and_for_its_backup() {
+    let link = stranger();
+    let cluster = found(LEVEL_OF_0_7_0, &link).await;
+    let waits_for = async |words: &str| {
+        let said = async {
+            while !cluster
+                .get::<ops_api::UpgradeState>("upgrade")
+                .await
+                .waits_for
+                .concat()
+                .contains(words)
+            {
+                tokio::time::sleep(std::time::Duration::from_millis(50)).await;
+            }
+        };
+        tokio::time::timeout(harness::LONG, said).await.expect(words);
+    };
+    waits_for("machine 1 is still trying this version").await;
+
+    // No file can take the place of a folder that has something in it.
+    let backup = cluster.path("lost").join(BACKUP_BEFORE_FINISH);
+    fs::create_dir_all(backup.join("in the way")).unwrap();
+    fs::remove_file(cluster.path("lost").join(TRIAL_MARKER)).unwrap();
+    waits_for("machine 1 cannot write the backup").await;
+    assert_ne!(cluster.ctl(&["upgrade", "finish"]).await, 0);
+    assert_eq!(cluster.running.centre().read(state::State::level), LEVEL_OF_0_7_0);
+    assert!(!backup.with_extension("partial").exists());
     cluster.stop().await;
 }

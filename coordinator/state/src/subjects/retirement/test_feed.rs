@@ -18,7 +18,7 @@ type Index = BTreeMap<DocumentKey, Revision>;
 
 impl Audience {
     fn gets_tests(self) -> bool {
-        self.knows_tests && self.site.venue.is_none()
+        self.with_tests && self.site.venue.is_none()
     }
 }
 

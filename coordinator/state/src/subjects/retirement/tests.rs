@@ -39,18 +39,13 @@ fn retired_world() -> World {
 }
 
 #[test]
-fn a_past_sitting_leaves_with_its_paper_and_people_but_not_for_old_nodes() {
+fn a_past_sitting_leaves_with_its_paper_and_people() {
     let world = retired_world();
     let just_before = Revision(world.state.revision().0 - 1);
     let changed = [DocumentKey::Roster(0), DocumentKey::Retired];
     assert_eq!(news(&world, MUMBAI, just_before), (changed.into(), vec![]));
     let past = BTreeSet::from([DocumentKey::Sitting(SITTING), DocumentKey::Paper(PAPER)]);
     assert!(news(&world, MUMBAI, Revision(0)).0.is_disjoint(&past));
-
-    let old = Audience::on_link(MUMBAI.into(), 12);
-    assert_eq!(news(&world, old, just_before), Default::default());
-    let (keys, people) = news(&world, old, Revision(0));
-    assert!(keys.is_superset(&past) && people == [1, 2]);
 }
 
 #[test]

@@ -167,6 +167,8 @@ impl Observed {
             RestartBlocker::ExamDays(_)
             | RestartBlocker::Alone(_)
             | RestartBlocker::NotItsTurn
+            | RestartBlocker::CentreRuns(_)
+            | RestartBlocker::CentreUnheard
             | RestartBlocker::Other(_) => Demand::Idle,
         });
         (self.demand, self.demand_hour) = (demands.max().unwrap_or_default(), current_hour());

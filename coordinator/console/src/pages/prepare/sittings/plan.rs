@@ -110,7 +110,6 @@ pub(crate) async fn plan(cx: Context) -> PageResult {
         duration_ms: duration_ms(form)?,
         districts: chosen_districts(form)?,
         batch,
-        node_min: String::new(),
         node_max: String::new(),
         reserve: form.get("reserve")?,
         exam,

@@ -162,7 +162,6 @@ fn read(form: &Form, exam: &ExamRow) -> Result<Vec<CreateSitting>, ServiceError>
             duration_ms: duration_ms(form)?,
             districts: vec!["all".into()],
             batch: String::new(),
-            node_min: String::new(),
             node_max: String::new(),
             reserve: form.get(&format!("reserve-{row}"))?,
             exam: Some(exam.name.clone()),

@@ -237,10 +237,9 @@ fn preview(
     summary
         .warnings
         .extend(service.centre.read(|state| warnings(state, view)));
-    summary.warnings.extend(crate::publish::portal_versions::warnings(
-        service,
-        view.inputs.needed_format(),
-    ));
+    summary
+        .warnings
+        .extend(crate::publish::portal_versions::warnings(service));
     let people = crate::prepare::namesakes::publication_warnings(service, exam);
     summary.warnings.extend(people);
     summary.warnings.extend(objections::warnings(service, exam)?);

@@ -21,11 +21,7 @@ const EXPLAINED: &str = "key,stem,a,b,c,d,Topic,CO,Explanation\n\
 
 /// Returns all that the test's exam servers get: the feed, its bundle, the sealed paper, and what its key opens.
 async fn at_exam_servers(board: &Board, test: &Held) -> String {
-    let audience = Audience {
-        site: DistrictId(1).into(),
-        knows_retirement: true,
-        knows_tests: true,
-    };
+    let audience = Audience::from(DistrictId(1));
     let paper = test.paper.parse().unwrap();
     let path = "/api/v1/districts/mumbai/bundle";
     let bundle = board.bytes("clerk", reqwest::Method::GET, path, Vec::new()).await;

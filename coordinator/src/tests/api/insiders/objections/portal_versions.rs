@@ -1,4 +1,4 @@
-//! Officers hear of a portal that is too old for a publication before they rely on it.
+//! Officers hear of a portal that runs another version before they rely on it.
 
 use portal_format::wire::Status;
 use serde_json::json;
@@ -29,8 +29,8 @@ async fn serve(listener: TcpListener, version: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_preview_and_the_schedule_name_a_portal_of_0_5() {
-    for (version, is_named) in [("0.5.0", true), ("0.6.0", false)] {
+async fn the_preview_and_the_schedule_name_a_portal_of_another_version() {
+    for (version, is_named) in [("0.8.0", true), (env!("CARGO_PKG_VERSION"), false)] {
         let board = Board::with_provisional_key(PAPER).await;
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let url = format!("http://{}", listener.local_addr().unwrap());
@@ -47,7 +47,7 @@ async fn the_preview_and_the_schedule_name_a_portal_of_0_5() {
                     .unwrap()
                     .to_string();
                 assert_eq!(
-                    reply.contains(&format!("the portal {url} has version 0.5")),
+                    reply.contains(&format!("the portal {url} has version")),
                     is_named,
                     "{reply}"
                 );

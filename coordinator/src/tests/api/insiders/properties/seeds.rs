@@ -78,11 +78,7 @@ async fn notice_lengths(board: &Board) -> BTreeSet<usize> {
         .await
         .unwrap();
     let length_at = |at: usize| u32::from_be_bytes(file[at..at + 4].try_into().unwrap()) as usize;
-    let audience = Audience {
-        site: DistrictId(1).into(),
-        knows_retirement: false,
-        knows_tests: true,
-    };
+    let audience = Audience::from(DistrictId(1));
     // The head follows four bytes of magic. It and each piece have a length before them, and a signature after them.
     let (mut at, mut lengths) = (4, BTreeSet::new());
     for entry in board.read(|state| state.feed(audience, Revision(0), usize::MAX)) {

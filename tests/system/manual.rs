@@ -193,7 +193,7 @@ fn no_listed_help_has_a_retired_word() {
 fn what_cannot_be_undone_has_a_dry_run() {
     let mut all = help::listed("parikshactl");
     all.retain(|help| help.about.concat().contains("cannot be undone"));
-    assert!(all.iter().any(|help| help.path.ends_with("upgrade finish")));
+    assert!(all.iter().any(|help| help.path.ends_with("node remove")));
     for help in all {
         assert!(help.flag("--dry-run").is_some(), "{}", help.path);
     }

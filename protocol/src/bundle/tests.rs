@@ -120,24 +120,27 @@ fn each_node_of_the_district_reads_what_was_written() {
 
 #[test]
 fn format_1_is_read_with_and_without_the_mark_of_a_test() {
-    let secrets = Secrets {
-        signing: key(100),
-        file_key: [7; 32],
-        ephemeral: [8; 32],
-    };
-    let encode = |entry: &FeedEntry| {
-        let before: &[u8] = if entry.revision.0 == 1 {
-            &[0, 1]
-        } else {
-            &[0, 16, 0xff]
+    let written = |encode| -> Vec<u8> {
+        let secrets = Secrets {
+            signing: key(100),
+            file_key: [7; 32],
+            ephemeral: [8; 32],
         };
-        Ok([before, &crate::codec::encode(entry)?].concat())
+        writer::write_as(1, snapshot(), &cluster(100), secrets, encode)
+            .unwrap()
+            .flatten()
+            .collect()
     };
-    let old: Vec<u8> = writer::write_as(1, snapshot(), &cluster(100), secrets, encode)
-        .unwrap()
-        .flatten()
-        .collect();
-    assert_eq!(read(&old).unwrap(), read(&file()).unwrap());
+    let plain = written(|entry| Ok([&[0, 1][..], &crate::codec::encode(entry)?].concat()));
+    let marked = written(|entry| Ok([&[0, 16, 0xff][..], &crate::codec::encode(entry)?].concat()));
+    assert_eq!(
+        Hash::blake3(&plain).to_string(),
+        "603bafce097335069885c28ec15cf0bc77842e178b2d730acfc86f9d2a578b42",
+        "these are the bytes that 0.8.0 writes"
+    );
+    for old in [plain, marked] {
+        assert_eq!(read(&old).unwrap(), read(&file()).unwrap());
+    }
 }
 
 #[test]
@@ -214,6 +217,6 @@ fn no_bundle_is_made_that_nobody_could_read_or_take() {
 fn the_format_does_not_change() {
     assert_eq!(
         Hash::blake3(&file()).to_string(),
-        "603bafce097335069885c28ec15cf0bc77842e178b2d730acfc86f9d2a578b42"
+        "32ed902b812452c1876646c8132f92ff2a0bd7cd0a4017441b4aa4e5245b2980"
     );
 }

@@ -8,16 +8,14 @@ use protocol::{
     hash::Hash,
     ids::{CandidateId, DistrictId, Revision, SittingId},
     time::Instant,
-    watermark::Watermark,
     wire::{
-        centre::{BlobAnswer, FeedMessage, Open, Up},
-        preparation::{DrillOutcome, Preparation},
+        centre::{BlobAnswer, FeedMessage, Open},
         whereabouts::Whereabouts,
     },
 };
 use state::{Command, SubjectCommand, retirement::RetirementCommand};
 
-use super::steps::{Linked, PAPER, open, receive, report, send};
+use super::steps::{Linked, PAPER, open, receive};
 use crate::harness::{Cluster, Node};
 
 const PUNE: DistrictId = DistrictId(1);
@@ -192,7 +190,7 @@ async fn a_venue_gets_its_own_bundle_and_learns_another_seat_only_from_the_right
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_retired_sitting_is_not_called_lost_and_leaves_bundles_once_the_nodes_are_known_to_be_new() {
+async fn a_retired_sitting_is_not_called_lost_and_leaves_bundles() {
     let Linked { cluster, node, link } = Linked::start().await;
     let centre = cluster.running.centre().clone();
     let past = cluster::samples::sitting("Past", Instant(0), Instant(60_000));
@@ -215,20 +213,8 @@ async fn a_retired_sitting_is_not_called_lost_and_leaves_bundles_once_the_nodes_
     let retires = |entry: &FeedEntry| matches!(&entry.document, Document::Retired(list) if list.covers(past));
     assert!(came.iter().any(retires));
 
-    let has_past = async || {
-        bundle(&cluster, &[], &node)
-            .await
-            .1
-            .iter()
-            .any(|one| one.key() == past)
-    };
-    assert!(has_past().await, "the node may be of 0.4");
-    let mut said = Preparation::default();
-    said.drill = Some(DrillOutcome::new(Instant(5), vec![node.log.node], None, true));
-    let mut stream = open(&link, Open::Ship).await;
-    send(&mut stream, &Up::Preparation(said)).await;
-    report(&mut stream, &node, Watermark::default()).await;
-    assert!(!has_past().await);
+    let (_, carried) = bundle(&cluster, &[], &node).await;
+    assert!(carried.iter().all(|one| one.key() != past));
     cluster.stop().await;
 }
 

@@ -292,6 +292,16 @@ fn a_file_whose_right_option_is_always_first_does_not_give_that_away() {
             .unwrap()] += 1;
     }
     assert!(places.iter().all(|count| (4..=16).contains(count)), "{places:?}");
+    let last = each(&|no| {
+        format!(
+            "Question {no}? {{{}~red ~green =right}}\n\n",
+            ["", "~blue "][usize::from(no % 2)]
+        )
+    });
+    let Imported { paper, warnings, .. } = import(Format::Gift, "en", last).unwrap();
+    let is_last = |item: &&protocol::paper::Item| item.kind.options().last().unwrap().text["en"] == "right";
+    assert!(paper.items.iter().filter(is_last).count() < 20);
+    assert!(warnings[0].problem.contains("got new letters"));
     let table = each(&|no| format!("\nQuestion {no}?,right,red,green,A"));
     let warnings = import(Format::Csv, "en", format!("stem,a,b,c,key{table}"))
         .unwrap()
@@ -317,6 +327,28 @@ fn comments_wildcards_and_blanks_are_read_in_one_way_or_refused() {
             "// none",
         ),
         (Format::Gift, "::N::\n// old\nS {\n// why\n=a ~b}", "S [a / b]"),
+        (
+            Format::Gift,
+            "S {\n=color: #fff\n~background: #fff\n}",
+            "may be part of the text",
+        ),
+        (
+            Format::Csv,
+            "stem,a,b,key\nS,    print(i),print(i),A",
+            "[····print(i) / print(i)]",
+        ),
+        (Format::Csv, "stem,a,b,key\nS,  Pune,Mumbai,A", "[Pune / Mumbai]"),
+        (Format::Csv, "Frage;A;B;Antwort\nS;2,5;3,5;A", "[2,5 / 3,5]"),
+        (
+            Format::Csv,
+            "stem,kind,a,b,key\nS,match,p->x -> pointer,p.x -> member,",
+            "p->x",
+        ),
+        (
+            Format::Aiken,
+            "1. Mai ist?\nA. a\nB. b\nANSWER: A\n\nS?\nA. a\nB. b\nANSWER: A",
+            "1. Mai ist?",
+        ),
         (Format::Gift, "S {=COUNT(*)}", "can be a sign"),
         (Format::Text, "1. Five is ____.\nAns: 0101", "a number or a text"),
         (Format::Text, "1. Five is ____.\nAns: `0101`", "= 0101 "),
@@ -326,4 +358,10 @@ fn comments_wildcards_and_blanks_are_read_in_one_way_or_refused() {
         let found = first(format, "en", file);
         assert!(found.contains(expected), "{file}: {found}");
     }
+    let numbers = first(
+        Format::Text,
+        "en",
+        "1. Halve 5.\nAns: 2.5\n\n2. Halve 7.\nAns: 3.5",
+    );
+    assert!(numbers.starts_with("Halve 5."), "{numbers}");
 }

@@ -75,9 +75,14 @@ pub fn read(bytes: &[u8], language: &str) -> Result<Drafts, Refusal> {
         .map(|block| Reading::of(&block.lines).stem.join("\n"))
         .collect();
     let are_numbered = numbering::are_numbered(stems.iter().map(String::as_str));
+    // One number alone is more likely an ordinal, as in `3. Oktober`.
+    let in_place = (1..)
+        .zip(&stems)
+        .filter(|(place, stem)| numbering::number_of(stem) == Some(*place));
+    let are_counted = in_place.count() >= stems.len().min(2);
     let mut drafts = Drafts::default();
     for ((place, block), stem) in (1..).zip(&blocks).zip(&stems) {
-        let stem = if are_numbered || numbering::number_of(stem) == Some(place) {
+        let stem = if are_numbered || are_counted && numbering::number_of(stem) == Some(place) {
             numbering::without_number(stem)
         } else {
             numbering::without_certain_number(stem)

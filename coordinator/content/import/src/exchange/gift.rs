@@ -56,7 +56,7 @@ pub fn read(bytes: &[u8], language: &str) -> Result<Drafts, Refusal> {
 /// Adds the question in `block` to `drafts`. If the block contains several questions, refuses each of them.
 fn add(drafts: &mut Drafts, block: &Block, category: Option<&str>, language: &str) -> Result<(), Refusal> {
     let remains = |range, reason: &Reason| {
-        remains::of_question(block, range, language).refused(reason.to_string(), category)
+        remains::of_question(block, range, language, reason).refused(reason.to_string(), category)
     };
     let later = starts::later_starts(&block.text);
     if later.is_empty() {

@@ -242,7 +242,9 @@ pub(crate) enum Problem {
     KeyNotOneOption(String),
     #[error("`{0}` is not a list of options; write their letters with semicolons between, e.g. A;C")]
     KeyNotOptions(String),
-    #[error("`{0}` is not a number or a range; write it without a unit, e.g. 3.5 or 3.4..3.6")]
+    #[error(
+        "`{0}` is not a number or a range; write at most 28 digits, without a unit or a fraction, e.g. 3.5 or 3.4..3.6"
+    )]
     KeyNotNumber(String),
     #[error("the range `{0}` is empty; write the smaller number first")]
     KeyRangeEmpty(String),

@@ -185,7 +185,7 @@ pub(crate) fn drafts_of(
 
 /// Finishes the drafts of a format whose options have no letters, so that no key correction names them by their place.
 fn without_letters(mut read: Drafts) -> Drafts {
-    order::hide_usual_place(&mut read.drafts);
+    order::hide_habit(&mut read.drafts);
     remark_on_fonts(read)
 }
 

@@ -143,10 +143,12 @@ pub(crate) enum Reason {
     NotAnAnswer(String),
     #[error("`=` stands within the HTML element `{0}`, where GIFT takes it for the next answer; write \\=")]
     EqualsInElement(String),
-    #[error("`{0}` in `{1}` may be part of the text or begin {2}; write \\{0} for the sign, or {3}")]
+    #[error(
+        "`{0}` in `{1}` may be part of the text or begin {2}; in the GIFT file, write \\{0} for the sign, or {3}"
+    )]
     SignOrSyntax(char, String, &'static str, &'static str),
     #[error(
-        "`\\n` in `{0}` may be part of the text or a line's end; write \\\\n for the text, or a space after \\n"
+        "`\\n` in `{0}` may be part of the text or a line's end; in the GIFT file, write \\\\n for the text, or a space after \\n"
     )]
     SignsOrLineEnd(String),
     #[error("some answers are pairs (->) and some are not; make all of them pairs or none")]
@@ -164,7 +166,7 @@ pub(crate) enum Reason {
     )]
     CategoryInText,
     #[error(
-        "line {0} begins with `//`, and may be a comment or part of the question; move a comment above the question, or write \\// for the signs"
+        "line {0} begins with `//`, and may be a comment or part of the question; in the GIFT file, move a comment above the question, or write \\// for the signs"
     )]
     CommentInText(u64),
     // Faults specific to Aiken.

@@ -3,6 +3,7 @@
 mod answer;
 mod cells;
 mod elective;
+mod indents;
 pub(crate) mod keys;
 mod option;
 mod pairs;
@@ -187,7 +188,10 @@ pub(crate) fn read(
     let kind = kind.filter(|_| truth.is_none());
     let options = kind.map_or_else(Vec::new, |kind| reading.options(kind, only));
     let fixed = reading.fixed(options.len());
-    let interaction = truth.or_else(|| reading.interaction(kind?, options));
+    let mut interaction = truth.or_else(|| reading.interaction(kind?, options));
+    if let Some(interaction) = &mut interaction {
+        indents::restore(interaction, row, columns);
+    }
     if reading.diagnostics.errors.count() > before {
         return None;
     }

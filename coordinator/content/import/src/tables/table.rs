@@ -75,6 +75,8 @@ pub(crate) struct Row {
     pub(crate) line: u64,
     /// The row's cells, trimmed, and with line ends normalised to `\n`.
     pub(crate) cells: Vec<String>,
+    /// The number of spaces that were trimmed off the start of a cell, by column index. A line of a program needs them.
+    pub(crate) indents: BTreeMap<usize, usize>,
     /// The HTML of the cells that have formatting within their text, by column index.
     pub(crate) formatted: BTreeMap<usize, String>,
     /// The values of a workbook's numbers that are formatted or have decimal places, by column index.

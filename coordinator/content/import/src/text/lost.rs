@@ -95,7 +95,7 @@ fn has_old_code_page(text: &str) -> bool {
         [_, '\u{80}'..='\u{9f}', ..]
         | ['a'..='z', '‚' | 'Ž' | 'Ÿ' | 'Š' | 'Õ' | 'А'..='Я', ..]
         | ['0'..='9', '¡' | 'ø', 'C' | 'F', _] => true,
-        [before, '‚' | '„' | '‡' | '¤' | '¢' | '¡' | 'Ž' | 'Ÿ' | 'Š' | 'Õ', 'a'..='z', _]
+        [before, '‚' | '„' | '‡' | '¤' | '¢' | '¡' | '§' | 'Ž' | 'Ÿ' | 'Š' | 'Õ', 'a'..='z', _]
         // Two such bytes can also pass for one Chinese sign.
         | [before, '\u{3000}'..='\u{9fff}', 'a'..='z', 'a'..='z'] => before.is_ascii_alphabetic(),
         _ => false,

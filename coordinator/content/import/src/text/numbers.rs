@@ -12,6 +12,9 @@ use crate::{digits, fault::excerpt};
 /// The maximum length of a number with an exponent. Within this length, no digit is lost to rounding.
 const SCIENTIFIC_CHARS_MAX: usize = 28;
 
+/// The longest number that a candidate can be expected to type in place of one with an exponent.
+const TYPED_CHARS_MAX: usize = 12;
+
 /// The decimal sign of a file. `None` if its language has one sign, and the way in which it was saved suggests the other.
 pub(crate) type FileSign = Option<DecimalSign>;
 
@@ -87,9 +90,14 @@ pub(crate) fn marks(text: &str) -> Result<Marks, NotMarks> {
         .parse()
 }
 
-/// Says how a key was read, if programs differ on that: three digits follow a sign that is not a decimal point.
+/// Says how a key was read, if it has a large exponent, or if programs differ on that: three digits follow a sign that is not a decimal point.
 pub(crate) fn remark(text: &str, sign: FileSign) -> Option<String> {
     let (plain, number) = (digits::plain(text), key(text, sign).ok()?);
+    if plain.contains(['e', 'E']) && number.to_string().len() > TYPED_CHARS_MAX {
+        return Some(format!(
+            "candidates must type the key `{text}` as {number}; ask for it without its power of ten"
+        ));
+    }
     let (_, last) = plain.split_once([',', '.'])?;
     (last.len() == 3 && plain.parse().ok().as_ref() != Some(&number))
         .then(|| format!("the key `{text}` is read as {number}"))

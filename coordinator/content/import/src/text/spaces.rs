@@ -29,9 +29,21 @@ pub(crate) fn kept(text: &str) -> String {
     kept
 }
 
-/// Trims a text, but for the indentation of the first of several lines.
+/// Returns the width of a single line's indentation, if that is more than one space.
+pub(crate) fn indent(line: &str) -> Option<usize> {
+    let blank = line.chars().take_while(|sign| matches!(*sign, ' ' | '\t' | KEPT));
+    let width = blank.map(|sign| if sign == '\t' { TAB.len() } else { 1 }).sum();
+    (width > 1 && !line.trim().contains('\n')).then_some(width)
+}
+
+/// Indents a single line so that the indentation is shown.
+pub(crate) fn indented(line: &str, width: usize) -> String {
+    std::iter::repeat_n(KEPT, width).chain(line.chars()).collect()
+}
+
+/// Trims a text, but for an indentation that is kept.
 pub(crate) fn trimmed(text: &str) -> &str {
-    if text.trim().contains('\n') {
+    if text.trim().contains('\n') || text.starts_with("\u{a0}\u{a0}") {
         text.trim_ascii_start().trim_end()
     } else {
         text.trim()

@@ -83,11 +83,11 @@ fn the_numbers_of_questions_are_taken_off_as_in_tables() {
         ["Q1. ", "Q2. "],
         ["21) ", "22) "],
         ["Question 4:\n", "Question 5:\n"],
-        ["1. ", ""],
         ["", "Q.9. "],
     ] {
         assert_eq!(stems(&numbers), ["Which?"; 2]);
     }
+    assert_eq!(stems(&["1. ", "2. ", ""]), ["Which?"; 3]);
     assert_eq!(stems(&["1947. ", ""]), ["1947. Which?", "Which?"]);
     assert_eq!(
         stems(&["1. It flows.\n2. It is long.\n"]),

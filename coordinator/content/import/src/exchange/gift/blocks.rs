@@ -76,6 +76,8 @@ impl<'a, Lines: Iterator<Item = (u64, &'a str)>> Iterator for Entries<'a, Lines>
                         .any(|mark| comment.contains(mark))
                 {
                     block.comment_in_text.get_or_insert(number);
+                    // The workbook to correct must show the line.
+                    block.push(number, &line.replace('{', r"\{").replace('}', r"\}"));
                 }
                 self.comments.push(comment);
             } else if !line.trim().is_empty() {

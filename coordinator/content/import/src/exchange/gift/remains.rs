@@ -7,6 +7,7 @@ use rust_decimal::Decimal;
 use super::{GAP, blocks::Block, rich};
 use crate::{
     draft::{ANSWERS_MAX, Markup, Passage},
+    drafts::Reason,
     exchange::remains::text,
     question::{
         explanation,
@@ -16,7 +17,7 @@ use crate::{
 };
 
 /// Reads the question at `range` of the block. Unless it has exactly one opening brace, all of it becomes the stem.
-pub(super) fn of_question(block: &Block, range: Range<usize>, language: &str) -> Remains {
+pub(super) fn of_question(block: &Block, range: Range<usize>, language: &str, reason: &Reason) -> Remains {
     let mut parts = Remains {
         line: block.line_at(range.start),
         filed: tags::of_kind("tag", &block.tags),
@@ -42,11 +43,13 @@ pub(super) fn of_question(block: &Block, range: Range<usize>, language: &str) ->
     let feedback = rich::written(feedback.trim_start_matches('#'), markup);
     let feedback = Passage::new(markup, &feedback).unwrap_or_else(|_| Passage::of_cell(feedback));
     explanation::add(&mut parts.explanation, language, &feedback);
-    add_answers(answers.trim(), (language, markup), &mut parts);
+    let is_hash_text = matches!(reason, Reason::SignOrSyntax('#', ..));
+    add_answers(answers.trim(), (language, markup, is_hash_text), &mut parts);
     parts
 }
 
-fn add_answers(answers: &str, (language, markup): (&str, Markup), parts: &mut Remains) {
+/// `is_hash_text` keeps what follows a `#`, which would otherwise be cut off as feedback.
+fn add_answers(answers: &str, (language, markup, is_hash_text): (&str, Markup, bool), parts: &mut Remains) {
     if let Some(number) = answers.strip_prefix('#') {
         (parts.kind, parts.key) = ("number", number.trim().to_owned());
         return;
@@ -67,7 +70,9 @@ fn add_answers(answers: &str, (language, markup): (&str, Markup), parts: &mut Re
     let ends = starts.iter().skip(1).copied().chain([answers.len()]);
     let all = starts.iter().zip(ends).map(|(start, end)| {
         let (sign, answer) = answers[*start..end].split_at(1);
-        let answer = &answer[..rich::find(answer, "#").unwrap_or(answer.len())];
+        let answer = &answer[..rich::find(answer, "#")
+            .filter(|_| !is_hash_text)
+            .unwrap_or(answer.len())];
         let weighed = answer.strip_prefix('%').and_then(|rest| rest.split_once('%'));
         let weighed = weighed.and_then(|(share, answer)| Some((share.parse().ok()?, answer)));
         let usual = if sign == "=" {

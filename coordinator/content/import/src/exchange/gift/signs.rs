@@ -59,20 +59,28 @@ pub(super) fn without_feedback<'a>(answers: &[&'a str]) -> Result<Vec<&'a str>, 
             .starts_with(|next: char| next.is_lowercase() || next.is_numeric());
         // People put spaces on both sides of the sign or on neither, and `# right` is feedback for a right answer.
         let is_in_sentence = goes_on && text.ends_with(' ') && !is_verdict(feedback);
+        let is_colour = matches!(feedback.trim_end_matches([' ', '\n', ';']).len(), 3 | 6)
+            && feedback.chars().take(3).all(|digit| digit.is_ascii_hexdigit())
+            && text.trim_end().ends_with(':');
         match feedback.trim() {
             "" if is_note => Ok(answer),
             // Feedback needs an answer before it, so `#FFFFFF` is one.
             _ if text.trim().is_empty() && !feedback.starts_with(char::is_whitespace) => Ok(answer),
-            rest if is_note && (!is_usual || rest.starts_with('#')) || is_in_sentence && !is_usual => Err((
-                index,
-                unclear(
-                    answer,
-                    place,
-                    "feedback",
-                    "begin the feedback with a space, # and a capital",
-                )
-                .1,
-            )),
+            rest if is_note && (!is_usual || rest.starts_with('#'))
+                || is_in_sentence && !is_usual
+                || is_colour =>
+            {
+                Err((
+                    index,
+                    unclear(
+                        answer,
+                        place,
+                        "feedback",
+                        "begin the feedback with a space, # and a capital",
+                    )
+                    .1,
+                ))
+            }
             _ => Ok(text),
         }
     };

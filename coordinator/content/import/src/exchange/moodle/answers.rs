@@ -11,7 +11,7 @@ use crate::{
     drafts::Reason,
     exchange::number_range,
     fault::excerpt,
-    text::numbers::of_program,
+    text::numbers::{key, of_program},
 };
 
 fn listed<'a>(question: &'a Element, name: &'a str) -> Result<Vec<&'a Element>, Reason> {
@@ -104,6 +104,8 @@ pub(super) fn numbers(question: &Element) -> Result<Interaction, Reason> {
         if number == "*" && fraction == Fraction::NONE {
             continue;
         }
+        // People who write the file by hand use their own decimal sign.
+        let of_program = |text: &str| of_program(text).or_else(|_| key(text, None));
         let tolerance = answer.first("tolerance").map(Element::text).unwrap_or_default();
         let range = match tolerance.trim() {
             "" | "0" => NumberRange::Exactly(of_program(&number)?),

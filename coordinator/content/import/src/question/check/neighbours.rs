@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::Finding;
-use crate::draft::{Draft, option_name, order::usual_place};
+use crate::draft::{Draft, option_name, order::habit};
 
 /// The advice that ends a finding of [`passages`]. It applies only to tables.
 const LONE_PASSAGE_ADVICE: &str = "write `same` into the column `passage` here if this one is about it too";
@@ -33,9 +33,10 @@ pub(super) fn sections<'a>(drafts: impl Iterator<Item = &'a Draft>) -> Vec<Findi
 
 /// Warns if the right option has the same letter nearly everywhere. The paper keeps the letters for key corrections.
 pub(super) fn usual_key(drafts: &[Draft]) -> Option<Finding> {
+    let habit = habit(drafts).filter(|habit| habit.of >= 8 && habit.count * 10 >= habit.of * 9)?;
     let problem = format!(
         "{} is right in nearly every question, which a candidate who reads the page's data can tell despite the shuffling; vary it",
-        option_name(usual_place(drafts)?)
+        habit.place.map_or("the last option".to_owned(), option_name)
     );
     Some(Finding::warns(drafts.first()?, problem))
 }

@@ -1,14 +1,26 @@
 //! Keeps a file's order from giving its keys away, because the exam page gets each option's number. Files often list an
 //! order's items in their right order, or the right option first. Such items and options are sorted by a hash of their texts.
 
+use std::collections::BTreeMap;
+
 use papers::answer_key::{ALSO_MAX, Key, PairLine};
 use protocol::{hash::Hash, ids::OptionId, paper::Choice};
 
 use super::{Draft, DraftOption, Interaction, Passage};
 use crate::text::order::{has_phrases, may_refer_to_others};
 
-/// The fewest shuffled choices in which one place of the right option is a habit, and no chance.
-const HABIT_QUESTIONS_MIN: usize = 8;
+/// The fewest shuffled choices in which one place of the right option is taken for a habit.
+const HABIT_QUESTIONS_MIN: usize = 5;
+
+/// The place at which a file has most of its right options.
+pub(crate) struct Habit {
+    /// The option's index, or `None` for the last option of each question.
+    pub(crate) place: Option<usize>,
+    /// The number of questions whose right option is there.
+    pub(crate) count: usize,
+    /// The number of shuffled choices in the file.
+    pub(crate) of: usize,
+}
 
 /// Returns the options of a choice whose candidates get all of them shuffled.
 fn shuffled(draft: &Draft) -> Option<&[DraftOption]> {
@@ -22,24 +34,33 @@ fn shuffled(draft: &Draft) -> Option<&[DraftOption]> {
     (!is_fixed).then_some(options)
 }
 
-/// Returns the index at which nine in ten of a file's shuffled choices have their first right option, if there is one.
-pub(crate) fn usual_place(drafts: &[Draft]) -> Option<usize> {
-    let right = |options: &[DraftOption]| options.iter().position(|option| option.fraction.is_positive());
-    let mut places: Vec<usize> = drafts.iter().filter_map(shuffled).filter_map(right).collect();
-    places.sort_unstable();
-    let usual = *places.get(places.len() / 2)?;
-    let count = places.iter().filter(|place| **place == usual).count();
-    (places.len() >= HABIT_QUESTIONS_MIN && count * 10 >= places.len() * 9).then_some(usual)
+/// Returns the place that is right in at least two thirds of a file's shuffled choices, if there is one.
+pub(crate) fn habit(drafts: &[Draft]) -> Option<Habit> {
+    let (mut counts, mut of) = (BTreeMap::new(), 0);
+    for options in drafts.iter().filter_map(shuffled) {
+        of += 1;
+        for place in (0..options.len()).filter(|place| options[*place].fraction.is_positive()) {
+            *counts.entry(Some(place)).or_insert(0) += 1;
+            *counts.entry(None).or_insert(0) += usize::from(place + 1 == options.len());
+        }
+    }
+    let (place, count) = counts.into_iter().max_by_key(|(_, count)| *count)?;
+    (of >= HABIT_QUESTIONS_MIN && count * 3 >= of * 2).then_some(Habit { place, count, of })
 }
 
-/// Sorts the options of every shuffled choice, if the file has a [`usual_place`].
-pub(crate) fn hide_usual_place(drafts: &mut [Draft]) {
-    let Some(usual) = usual_place(drafts) else { return };
+/// Sorts the options of every shuffled choice if the file has a [`habit`], and says so at its first question.
+pub(crate) fn hide_habit(drafts: &mut [Draft]) {
+    let Some(Habit { place, .. }) = habit(drafts) else {
+        return;
+    };
+    let remark = "the right option mostly has the same place, so this file's options got new letters; correct a key by the option's words, or by the letters of `paper proof`";
+    drafts[0].remarks.push(remark.to_owned());
     for draft in drafts.iter_mut().filter(|draft| shuffled(draft).is_some()) {
         let stem: String = draft.stem.values().map(Passage::sense).collect();
         let is_last_kept = !draft.stem.keys().any(|language| has_phrases(language));
         if let Interaction::Choice(options) | Interaction::Choices(options, _) = &mut draft.interaction {
-            let count = options.len() - usize::from(is_last_kept && options.len() > 2.max(usual + 1));
+            let count = options.len()
+                - usize::from(is_last_kept && place.is_some_and(|place| options.len() > 2.max(place + 1)));
             options[..count].sort_by_cached_key(|option| {
                 let text: String = option.text.values().map(Passage::sense).collect();
                 Hash::blake3((text + &stem).as_bytes())

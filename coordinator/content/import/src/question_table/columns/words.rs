@@ -16,7 +16,10 @@ pub(super) const KEY_TEXT: &str = "key_text";
 pub(super) const KEY_FROM_ZERO: &str = "key_from_zero";
 
 const SYNONYMS: &[Synonyms] = &[
-    ("question", "q que ques qn stem prompt प्रश्न प्र सवाल سوال"),
+    (
+        "question",
+        "q que ques qn stem prompt frage pregunta pergunta प्रश्न प्र सवाल سوال",
+    ),
     ("item", ""),
     ("id", "index idx uid uuid code"),
     ("text", "statement body"),
@@ -25,11 +28,11 @@ const SYNONYMS: &[Synonyms] = &[
     ("minimum", ""),
     ("kind", ""),
     ("type", "प्रकार"),
-    ("mark", "point score गुण अंक"),
+    ("mark", "point score punkte गुण अंक"),
     ("max", "maximum positive"),
     ("negative", "neg ऋण नकारात्मक"),
     ("penalty", "negativemarking"),
-    ("answer", "ans key उत्तर जवाब جواب"),
+    ("answer", "ans key antwort respuesta resposta उत्तर जवाब جواب"),
     ("correct", "बरोबर योग्य अचूक सही صحیح درست"),
     ("right", ""),
     ("wrong", "incorrect चूक चुकी गलत غلط"),

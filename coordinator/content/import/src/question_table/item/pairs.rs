@@ -52,7 +52,7 @@ fn halves(cell: &Passages) -> Result<Pair, Problem> {
     for (language, text) in cell {
         let refused = || Problem::NotAPair(excerpt(&text.text()));
         let (before, after) = at_arrow(text.written()).ok_or_else(refused)?;
-        if after.is_empty() || at_arrow(after).is_some() {
+        if after.is_empty() || has_second_arrow(text.written(), before, after) {
             return Err(refused());
         }
         if !before.is_empty() {
@@ -70,10 +70,23 @@ fn halves(cell: &Passages) -> Result<Pair, Problem> {
 
 /// Returns the texts before and after the first arrow.
 fn at_arrow(text: &str) -> Option<(&str, &str)> {
+    if let Some((before, after)) = text.split_once(" -> ") {
+        return Some((before.trim(), after.trim()));
+    }
     let places = ARROWS.iter().filter_map(|arrow| Some((text.find(arrow)?, arrow)));
     // If two arrows begin at the same offset, the first in [`ARROWS`] wins.
     let (place, arrow) = places.min_by_key(|(place, _)| *place)?;
     Some((text[..place].trim(), text[place + arrow.len()..].trim()))
+}
+
+/// Beside an arrow between spaces, one without them is text, as in `p->x -> pointer`.
+fn has_second_arrow(cell: &str, before: &str, after: &str) -> bool {
+    let gap = if cell.contains(" -> ") { " " } else { "" };
+    ARROWS.iter().any(|arrow| {
+        [before, after]
+            .iter()
+            .any(|side| side.contains(&format!("{gap}{arrow}")))
+    })
 }
 
 fn part(of: &Passage, written: &str) -> Result<Passage, Problem> {

@@ -6,7 +6,10 @@ use csv::{ByteRecord, ReaderBuilder};
 use qti::number::DecimalSign;
 
 use super::{IMPORT_BYTES_MAX, IsHeader, ROW_CELLS_MAX, Row, TITLE_ROWS_MAX, Table, bounded_text, width};
-use crate::fault::{ImportErrors, Problem};
+use crate::{
+    fault::{ImportErrors, Problem},
+    text::spaces,
+};
 
 /// The most common separator comes first.
 const SEPARATORS: [u8; 4] = [b',', b';', b'\t', b'|'];
@@ -211,7 +214,10 @@ fn row(record: &ByteRecord, line: u64) -> Result<Row, (u64, Problem)> {
         ..Row::default()
     };
     for (place, bytes) in record.iter().enumerate() {
-        let cell = bounded_text(&String::from_utf8_lossy(bytes)).unwrap_or_else(|problem| {
+        let written = String::from_utf8_lossy(bytes);
+        row.indents
+            .extend(spaces::indent(&written).map(|width| (place, width)));
+        let cell = bounded_text(&written).unwrap_or_else(|problem| {
             row.faults.push((place, problem));
             String::new()
         });

@@ -301,6 +301,7 @@ impl Row {
             .map(|value| Problem::Rounded(shown.text.clone(), value.to_string()));
         self.faults.extend(rounded.map(|problem| (column, problem)));
         self.cells[column] = shown.text;
+        self.indents.extend(shown.indent.map(|width| (column, width)));
         self.formatted.extend(shown.html.map(|html| (column, html)));
         self.numbers.extend(shown.number.map(|number| (column, number)));
     }
@@ -310,6 +311,7 @@ impl Row {
 #[derive(Default)]
 struct Shown {
     text: String,
+    indent: Option<usize>,
     /// The cell's HTML, if it has formatting within its text.
     html: Option<String>,
     /// The number's value, if its format only groups digits, rounds or adds zeros.
@@ -371,7 +373,7 @@ fn number(value: f64, code: &str) -> Result<Shown, Problem> {
         number: needs_value.then(|| exact.to_string()),
         typed: (is_typed && is_rounded(exact, &text)).then_some(exact),
         text,
-        html: None,
+        ..Shown::default()
     })
 }
 
@@ -398,6 +400,7 @@ fn text_of(text: &str, style: Option<&Style>) -> Result<Shown, Problem> {
     let read = signs::read(text)?;
     Ok(Shown {
         text: bounded_text(&read.text)?,
+        indent: crate::text::spaces::indent(&read.text),
         html: read.html,
         ..Shown::default()
     })

@@ -64,11 +64,12 @@ impl Outline<'_> {
             || self.holds_options.get(at + 1) == Some(&true) && self.kinds[at + 1] == Kind::Table
     }
 
-    /// Returns whether the line below `at` is a key that needs no options: true, false, or a number above 9.
+    /// Returns whether the line below `at` is a key that needs no options: true, false, a decimal, or a number above 9.
     pub(super) fn is_above_typed_key(&self, at: usize) -> bool {
         let key = (self.kinds.get(at + 1) == Some(&Kind::Key)).then(|| key_in(self.text(at + 1)));
         key.flatten().is_some_and(|key| {
-            words::truth(reasons(key).next().map_or(key, |(end, _)| &key[..end])).is_some()
+            key.contains('.') && key.parse::<f64>().is_ok_and(|number| number.fract() != 0.0)
+                || words::truth(reasons(key).next().map_or(key, |(end, _)| &key[..end])).is_some()
                 || lone_name(key)
                     .and_then(Name::number)
                     .is_some_and(|number| number > 9)

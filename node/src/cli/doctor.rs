@@ -188,6 +188,13 @@ fn centre(
 /// Explains why the probes reach the centre while the node is not connected. The probes have their own sockets, so they
 /// can succeed where a link that is bound to one address cannot.
 fn not_linked(way: &Reachability, bound: SocketAddr) -> Finding {
+    let own = env!("CARGO_PKG_VERSION");
+    if let Some(other) = way.versions().into_iter().find(|version| version != own) {
+        let message = format!(
+            "The main server runs {other}, and this exam server {own}. Answers wait here until both have one version. Install {other} here, and then:"
+        );
+        return Finding::warning("centre", message, "sudo pariksha-node upgrade");
+    }
     if !bound.ip().is_unspecified()
         && way
             .answering_addresses()

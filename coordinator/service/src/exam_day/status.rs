@@ -118,6 +118,7 @@ async fn status_with(service: &Service, attendance: &Attendance) -> (Status, Vec
     let last_record = |node| attendance::last_record_at(service, sessions.get(&node)?, now);
     alarms.extend(attendance.alarms(&sites, last_record, now));
     alarms.extend(sites.iter().flat_map(|site| silent_nodes(site, now)));
+    alarms.extend(sites.iter().flat_map(older_nodes));
     alarms.extend(sites.iter().flat_map(|site| health.alarms(site, now)));
     let nodes = sites.iter().flat_map(|site| &site.nodes);
     for id in nodes.map(|node| NodeId(node.id)).filter(|id| twice.contains(id)) {
@@ -207,6 +208,21 @@ fn not_ready(node: &NodeStatus, readiness: &BTreeMap<NodeId, Vec<String>>) -> Ve
         return Vec::from_iter(crate::machines::heartbeats::needs_upgrade(&node.version));
     }
     readiness.get(&NodeId(node.id)).cloned().unwrap_or_default()
+}
+
+/// Returns an alarm for each node that is not let in, which would otherwise look like a fault of its line.
+fn older_nodes(site: &SiteStatus) -> impl Iterator<Item = Alarm> {
+    let older = site
+        .nodes
+        .iter()
+        .filter(|node| node.wan != Wan::Connected && !node.not_ready.is_empty());
+    older.map(|node| {
+        let reasons = node.not_ready.clone();
+        Alarm::new(
+            AlarmKind::NodeNotReady { reasons },
+            site.place.clone().with_node(node.id, &node.name),
+        )
+    })
 }
 
 fn coordinator_rows(service: &Service, answered: &[CoordinatorId]) -> Vec<CoordinatorRow> {

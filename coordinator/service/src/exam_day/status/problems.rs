@@ -75,7 +75,7 @@ fn of_district(site: &SiteStatus, attendance: &Attendance, now: Instant) -> Opti
     if site.is_old() {
         return Some(Alarm::new(AlarmKind::DistrictNotKnown, place).since(site.known_until(now)));
     }
-    let node = site.nodes.iter().find(|node| !node.not_ready.is_empty())?;
+    let node = site.connected().find(|node| !node.not_ready.is_empty())?;
     Some(Alarm::new(
         AlarmKind::NodeNotReady {
             reasons: node.not_ready.clone(),

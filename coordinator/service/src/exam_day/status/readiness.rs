@@ -212,7 +212,7 @@ fn of_node(
     if node.last_heard_seconds.is_none() {
         return vec![(Gap::NotHeard, "was not heard yet".into())];
     }
-    if let Some(why) = heartbeats::needs_upgrade(&node.version) {
+    if let Some(why) = heartbeats::needs_upgrade(&node.version).filter(|_| node.wan != Wan::Connected) {
         return vec![(Gap::Other, why)];
     }
     let (mut gaps, preparation) = (Vec::new(), said.of_node(node));

@@ -8,6 +8,8 @@ use ops_api::{
     prepare::class_tests::{COLUMNS_MAX, ClassTestPlan, ListedName},
 };
 use protocol::choices::Electives;
+use qti::typed::comparable;
+use rust_decimal::Decimal;
 
 use crate::{
     application_file::{Known, Options},
@@ -24,6 +26,15 @@ const EXTRA_TIME: [&str; 7] = [
     "अतिरिक्त वेळ",
     "अतिरिक्त समय",
 ];
+
+/// The units that a cell of extra time can have for minutes.
+const MINUTES: [&str; 6] = ["m", "min", "mins", "minutes", "मिनिटे", "मिनट"];
+/// Parts of a header which say that the minutes are given for each hour of the test.
+const PER_HOUR: [&str; 8] = [
+    "per hour", "per_hour", "per-hour", "per hr", "an hour", "each hour", "/h", "प्रति",
+];
+/// Parts of a header under which a bare number may mean hours.
+const HOURS: [&str; 4] = ["hour", "hrs", "तास", "घंट"];
 
 /// A class list without errors.
 #[derive(Debug, Default)]
@@ -107,24 +118,28 @@ fn is_extra_time(header: &str) -> bool {
 /// Reads minutes, minutes for each hour, a percentage, or `yes` for the usual allowance. An empty cell says nothing, so
 /// a known person keeps the extra time of their last test.
 fn read_extra_time(header: &str, cell: &str, name: &mut ListedName) -> Option<()> {
-    let cell = cell.to_lowercase();
-    let (number, unit) = cell.split_at(
-        cell.find(|letter: char| !letter.is_ascii_digit())
-            .unwrap_or(cell.len()),
-    );
-    let says = |word: &str| unit.contains(word) || header.to_lowercase().contains(word);
+    let (header, cell) = (header.to_lowercase(), comparable(cell).to_lowercase());
+    let end = cell.find(|sign: char| !(sign.is_ascii_digit() || ".,".contains(sign)));
+    let (number, unit) = cell.split_at(end.unwrap_or(cell.len()));
+    let number = number.replace(',', ".").parse::<Decimal>().ok();
+    // Three places after the sign may be thousands.
+    let number = number.filter(|number| number.scale() != 3);
+    let permille_of = |whole: u16| {
+        let share = number?.checked_mul(Decimal::ONE_THOUSAND)? / Decimal::from(whole);
+        u16::try_from(share.ceil()).ok()
+    };
+    let header_has = |words: &[&str]| words.iter().any(|word| header.contains(word));
+    let unit = unit.trim();
     let permille = match cell.as_str() {
         "" => return Some(()),
         "yes" | "y" | "होय" | "हाँ" => DISABILITY_PERMILLE,
         _ if is_nothing(&cell) => 0,
-        _ if !["", "%", "m", "min", "mins", "minutes", "मिनिटे", "मिनट"].contains(&unit.trim()) =>
-        {
-            return None;
-        }
-        _ if says("%") => number.parse::<u16>().ok()?.checked_mul(10)?,
-        _ if says("hour") => number.parse::<u16>().ok()?.checked_mul(1000)?.div_ceil(60),
+        _ if unit == "%" || (unit.is_empty() && header.contains('%')) => permille_of(100)?,
+        _ if !(unit.is_empty() || MINUTES.contains(&unit)) => return None,
+        _ if header_has(&PER_HOUR) => permille_of(60)?,
+        _ if unit.is_empty() && header_has(&HOURS) => return None,
         _ => {
-            name.extra_minutes = Some(number.parse().ok()?);
+            name.extra_minutes = Some(number?.ceil().try_into().ok()?);
             return Some(());
         }
     };
@@ -192,5 +207,23 @@ mod tests {
             read("Name,Extra time\nAsha,\nRavi,1 hour").unwrap_err()[0].line,
             3
         );
+    }
+
+    #[test]
+    fn extra_time_is_read_as_spreadsheets_write_it_and_hours_are_never_minutes() {
+        let time = |header: &str, cell: &str| {
+            let one = read(&format!("Name;{header}\nAsha;{cell}")).ok()?.names.remove(0);
+            Some((one.extra_minutes, one.person.extra_permille))
+        };
+        for cell in ["20.0", "20,00", "२० मिनिटे", "２０", "19.5 min"] {
+            assert_eq!(time("Extra time", cell), Some((Some(20), None)), "{cell}");
+        }
+        assert_eq!(time("Extra time", "33,3 %"), Some((None, Some(333))));
+        assert_eq!(time("Extra time (%)", "25"), Some((None, Some(250))));
+        assert_eq!(time("Extra time (%)", "25 min"), Some((Some(25), None)));
+        assert_eq!(time("Extra time per hour", "20"), Some((None, Some(334))));
+        assert_eq!(time("Extra time (hours)", "1"), None);
+        assert_eq!(time("Extra time (hours)", "30 min"), Some((Some(30), None)));
+        assert_eq!(time("Extra time", "1,000"), None);
     }
 }

@@ -193,6 +193,16 @@ fn kinds_keys_and_penalties_are_understood_as_people_write_them() {
 }
 
 #[test]
+fn a_section_name_that_only_looks_the_same_is_named() {
+    for twin in ["Cafe\u{301}", "Ｃafé", "Café."] {
+        let rows = format!("section,key,stem,a,b\nCafé,A,One?,x,y\n{twin},B,Two?,x,y\n");
+        let imported = table(&rows).unwrap();
+        let warnings: String = imported.warnings.iter().map(ToString::to_string).collect();
+        assert!(warnings.contains("there are two"), "{twin}: {warnings}");
+    }
+}
+
+#[test]
 fn slips_that_show_only_beside_other_questions_are_told() {
     let imported = table(
         "section,key,passage,stem,a,b\n\

@@ -8,10 +8,7 @@ use std::{
 
 use papers::plural;
 use protocol::ids::ItemNo;
-use qti::{
-    archive::{Archive, ArchiveLimits},
-    typed::comparable,
-};
+use qti::archive::{Archive, ArchiveLimits};
 
 use super::{
     document_set::DocumentSet,
@@ -20,7 +17,7 @@ use super::{
 };
 use crate::{
     beside::{self, held_beside},
-    check::{self, Severity},
+    check::{self, Severity, alike},
     csv,
     draft::{Draft, DraftOption, Interaction, Passage, Passages, item_of},
     drafts::{Drafts, Reason, refused_file},
@@ -134,11 +131,6 @@ fn has_tag(draft: &Draft, tags: &[String]) -> bool {
         .chain(&draft.category)
         .chain(&levels)
         .any(|tag| tags.contains(&alike(tag)))
-}
-
-/// Normalises `words` for comparison, ignoring case and the different ways in which keyboards encode the same text.
-fn alike(words: &str) -> String {
-    comparable(words).to_lowercase()
 }
 
 #[derive(Default)]
@@ -255,7 +247,7 @@ impl Selection {
         let (written, where_written) = first.or_insert_with(|| (section.clone(), place.to_owned()));
         if *written != section {
             doubts.push(format!(
-                "the section `{section}` is written `{written}` in {where_written}, and so there are two; write both alike"
+                "the section `{section}` is written `{written}` in {where_written}, and so there are two; copy the name from there"
             ));
         }
         doubts

@@ -15,7 +15,7 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 
 use self::letters::letters;
-pub(crate) use self::{key::accepted, languages::Pictures, same::TWICE};
+pub(crate) use self::{key::accepted, languages::Pictures, neighbours::alike, same::TWICE};
 use super::draft::Draft;
 use crate::fault::RowError;
 

@@ -3,13 +3,21 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use qti::typed::comparable;
+
 use super::Finding;
 use crate::draft::{Draft, option_name, order::habit};
 
 /// The advice that ends a finding of [`passages`]. It applies only to tables.
 const LONE_PASSAGE_ADVICE: &str = "write `same` into the column `passage` here if this one is about it too";
 
-/// Warns about section names that differ only in case and spacing, once for each spelling.
+/// Normalises a name for comparison. It ignores case, spacing, a final full stop, and the different ways in which
+/// keyboards encode the same text.
+pub(crate) fn alike(name: &str) -> String {
+    comparable(name).trim_end_matches('.').to_lowercase()
+}
+
+/// Warns about section names that are [`alike`] but not equal, once for each spelling.
 pub(super) fn sections<'a>(drafts: impl Iterator<Item = &'a Draft>) -> Vec<Finding> {
     let mut first: BTreeMap<String, (&str, u64)> = BTreeMap::new();
     let mut reported = BTreeSet::new();
@@ -18,12 +26,10 @@ pub(super) fn sections<'a>(drafts: impl Iterator<Item = &'a Draft>) -> Vec<Findi
         let Some(section) = draft.category.as_deref() else {
             continue;
         };
-        let words: Vec<&str> = section.split_whitespace().collect();
-        let alike = words.join(" ").to_lowercase();
-        let (earlier, line) = *first.entry(alike).or_insert((section, draft.line));
+        let (earlier, line) = *first.entry(alike(section)).or_insert((section, draft.line));
         if earlier != section && reported.insert(section) {
             let problem = format!(
-                "the section `{section}` is written `{earlier}` in line {line}, and so there are two; write both alike"
+                "the section `{section}` is written `{earlier}` in line {line}, and so there are two; copy the name from there"
             );
             found.push(Finding::warns(draft, problem));
         }

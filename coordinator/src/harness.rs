@@ -183,7 +183,7 @@ impl Cluster {
             "join",
             "--data",
             &data.display().to_string(),
-            "--from",
+            "--main-server",
             &self.running.link_address().to_string(),
             "--token",
             &made.token,

@@ -135,7 +135,7 @@ async fn reopen(
     sitting: protocol::ids::SittingId,
 ) -> anyhow::Result<()> {
     let (number, candidate) = (sitting.to_string(), who.candidate.to_string());
-    let command = ["attempt", "reopen", &number, &candidate, "--why", "चुकून जमा केली"];
+    let command = ["attempt", "reopen", &number, &candidate, "--reason", "चुकून जमा केली"];
     cluster.ctl(&command).await?;
     for url in crowd::addresses(cluster, who) {
         crowd::until_shown("it is open again", LIMIT, &url, who, |views| {

@@ -93,14 +93,14 @@ async fn join_again(campaign: &Campaign, node: &NodePlan) -> anyhow::Result<()> 
     let name = format!("{}-again", node.name);
     let made = campaign
         .cluster
-        .ctl(&["node", "token", &name, "--district", node.district])
+        .ctl(&["node", "invite", &name, "--district", node.district])
         .await?;
     let mut command = tokio::process::Command::new(pariksha());
     command.args([
         "as-node",
         "join",
         "--token",
-        made["token"].as_str().context("a token")?,
+        made["invitation"].as_str().context("a token")?,
     ]);
     command.arg("--data").arg(&node.data);
     for (flag, address) in [
@@ -118,7 +118,7 @@ async fn join_again(campaign: &Campaign, node: &NodePlan) -> anyhow::Result<()> 
             .arg(relay.listen.to_string());
     }
     for way in campaign.cluster.plan.relays(node) {
-        command.arg("--coordinator").arg(way.listen.to_string());
+        command.arg("--main-server").arg(way.listen.to_string());
     }
     let output = command.stdin(Stdio::null()).output().await?;
     ensure!(

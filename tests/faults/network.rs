@@ -173,7 +173,7 @@ async fn peer_partition() -> anyhow::Result<()> {
     same_everywhere(&crowd, &clients, &split_one, &ambiguous).await?;
     let review = crowd
         .cluster
-        .ctl_output(&["result", "reconcile", &crowd.sitting.to_string()])
+        .ctl_output(&["sitting", "reconcile", &crowd.sitting.to_string()])
         .await?;
     let review = String::from_utf8_lossy(&review.stdout).into_owned();
     ensure!(
@@ -189,13 +189,13 @@ async fn a_person_decides(campaign: &Campaign) -> anyhow::Result<()> {
     let (cluster, sitting) = (&campaign.cluster, campaign.sitting.to_string());
     let score = ["result", "score", &sitting, "--count-late"];
     ensure!(cluster.ctl(&score).await?["under_review"] == 1);
-    let case = &cluster.ctl(&["result", "review", &sitting]).await?[0];
+    let case = &cluster.ctl(&["marks", "review", &sitting]).await?[0];
     let (candidate, item) = (case["candidate"].to_string(), case["item"].to_string());
     let answer = case["answers"][1]["id"]
         .as_str()
         .context("two answers are shown")?;
     let decide = [
-        "result", "decide", &sitting, &candidate, &item, "--answer", answer, "--reason", "moved",
+        "marks", "decide", &sitting, &candidate, &item, "--answer", answer, "--reason", "moved",
     ];
     cluster.ctl(&decide).await?;
     for command in [

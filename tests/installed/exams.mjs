@@ -116,7 +116,7 @@ export class Board {
     const last = this.sittings.at(-1);
     await eventually(async () => {
       await this.ctl(`result score ${last}`);
-      assert.match(await this.desk().do(`${this.program} result reconcile ${last}`), /balances\s*$/u);
+      assert.match(await this.desk().do(`${this.program} sitting reconcile ${last}`), /balances\s*$/u);
     });
     console.log(`  ${count} confirmed answers: all at the centre, once`);
   }

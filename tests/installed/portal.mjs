@@ -95,7 +95,7 @@ async function holdExam() {
   desk().write("rivers.csv", "item,kind,key,stem,a,b\n1,choice,A,Which flows through Pune?,Mutha,Tapi\n2,choice,B,And through Nashik?,Godavari,Tapi\n");
   desk().write("rules.toml", 'pass = "100%"\nrounding = "exact"\n');
   await board.ctl("exam create tet-1 --title TET --board Council");
-  await board.ctl("roster import list.csv --exam tet-1");
+  await board.ctl("candidate import list.csv --exam tet-1");
   const { paper } = await board.ctl("paper import rivers.csv --title Rivers");
   const { id } = await board.ctl(`sitting create --exam tet-1 --paper ${paper} --title Morning --opens now --closes +2h --duration 60m`);
   await board.ctl(`paper release ${paper}`);

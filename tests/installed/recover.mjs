@@ -79,7 +79,7 @@ export async function disksAndTheWatchdog() {
 
 export async function bundlesAndTheDashboard() {
   const [{ number, name }] = board.candidates;
-  await machines["mumbai-1"].do(`sudo pariksha-node attempt reopen ${number} --sitting ${board.sittings.at(-1)} --why '${name} was too quick'`);
+  await machines["mumbai-1"].do(`sudo pariksha-node attempt reopen ${number} --sitting ${board.sittings.at(-1)} --reason '${name} was too quick'`);
   await eventually(async () => assert.match(await desk().do("sudo parikshactl status"), /too quick/u));
   for (const [machine, program] of [[machines["mumbai-1"], "pariksha-node"], [desk(), "pariksha-coordinator"]]) {
     await machine.follow(`sudo ${program} support-bundle`);

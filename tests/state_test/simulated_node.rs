@@ -130,9 +130,9 @@ pub(crate) async fn join_district(cluster: &Cluster, district: u32) -> Result<()
     }
     cluster.ctl(&["district", "add", &district]).await?;
     let invitation = cluster
-        .ctl(&["node", "token", &name, "--district", &district])
+        .ctl(&["node", "invite", &name, "--district", &district])
         .await?;
-    join(cluster, &name, invitation["token"].as_str().context("no token")?).await
+    join(cluster, &name, invitation["invitation"].as_str().context("no token")?).await
 }
 
 /// Its identity lies in the cluster's directory, under its name.

@@ -46,8 +46,8 @@ class Node {
   do = (words) => inHall(`${PROGRAM} as-node ${words} --data ${this.name}`);
 
   async join(operatorPort) {
-    const { token } = JSON.parse(await ctl(`node token ${this.name} --district Pune`));
-    await this.do(`join --token ${token} --coordinator ${CENTRE} --link-address ${this.address}:7411 --https-address ${this.address}:443 \
+    const { invitation: token } = JSON.parse(await ctl(`node invite ${this.name} --district Pune`));
+    await this.do(`join --token ${token} --main-server ${CENTRE} --link-address ${this.address}:7411 --https-address ${this.address}:443 \
       --operator-address 127.0.0.1:${operatorPort} --public-url ${this.origin}`);
     await this.do("config set names.answer true");
   }
@@ -82,7 +82,7 @@ export async function openHall() {
   writeFileSync(`${WORK}/paper.csv`, `item,kind,key,stem\n${questions.join("")}`);
   writeFileSync(`${WORK}/roster.csv`, `number,name,district,access_code,venue,hall,seat\n${WHO.candidate},Asha Patil,Pune,${WHO.code},Modern College,Hall 1,A1\n`);
   await ctl("exam create tet --title Exam");
-  await ctl("roster import roster.csv --exam tet");
+  await ctl("candidate import roster.csv --exam tet");
   const { paper } = JSON.parse(await ctl("paper import paper.csv --title Paper"));
   await ctl(`sitting create --exam tet --paper ${paper} --title Exam --opens now --closes +4h --duration 180m --districts all`);
   await eventually(() => ctl("exam set tet --lock yes"));

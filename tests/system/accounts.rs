@@ -129,7 +129,7 @@ async fn verdicts_wait_for_the_end_of_the_exam(
     for command in [
         "result score 1",
         "result export 1",
-        "result analyse 1",
+        "sitting analyse 1",
         "result normalise --sittings 1",
     ] {
         refused(officers[0].ctl(command).await, "can still answer")?;

@@ -81,7 +81,7 @@ async fn unknown_things_at_the_centre(cluster: &Cluster) -> anyhow::Result<()> {
     for arguments in [
         &["paper", "release", "7v1"][..],
         &["result", "score", "77"],
-        &["node", "token", "x", "--district", "atlantis"],
+        &["node", "invite", "x", "--district", "atlantis"],
     ] {
         let output = cluster.ctl_output(arguments).await?;
         assert_eq!(

@@ -28,7 +28,7 @@ async fn cards_are_made_from_the_codes_of_an_import() -> anyhow::Result<()> {
     let text = |name: &str| cluster.path(name).to_string_lossy().into_owned();
     let (codes, out) = (text("codes.csv"), text("cards.pdf"));
     let cards = |codes: &str| {
-        let arguments = ["roster", "cards", "--language", "mr", "--sitting", &sitting];
+        let arguments = ["candidate", "cards", "--language", "mr", "--sitting", &sitting];
         let files = ["--codes", codes, "--out", &out];
         [&arguments[..], &files[..]].concat().join("\n")
     };
@@ -125,14 +125,14 @@ async fn a_card_has_todays_name_and_only_a_code_that_works() -> anyhow::Result<(
 
     let made = ctl(
         &cluster,
-        &format!("roster cards @codes.csv --sitting {sitting} --out @old.pdf"),
+        &format!("candidate cards @codes.csv --sitting {sitting} --out @old.pdf"),
     )
     .await?;
     assert_eq!((&made["cards"], &made["replaced_code"]), (&json!(1), &json!([2])));
     says(&cluster.path("old.pdf"), &["Usha"])?;
     let made = ctl(
         &cluster,
-        &format!("roster cards @new.csv --sitting {sitting} --out @new.pdf"),
+        &format!("candidate cards @new.csv --sitting {sitting} --out @new.pdf"),
     )
     .await?;
     assert_eq!(
@@ -141,7 +141,7 @@ async fn a_card_has_todays_name_and_only_a_code_that_works() -> anyhow::Result<(
     );
     ctl(
         &cluster,
-        &format!("roster cards @new.csv @codes.csv --sitting {sitting} --each --out @each"),
+        &format!("candidate cards @new.csv @codes.csv --sitting {sitting} --each --out @each"),
     )
     .await?;
     let new = fs::read_to_string(cluster.path("new.csv"))?;
@@ -174,7 +174,7 @@ async fn two_exams() -> anyhow::Result<Cluster> {
         ctl(&cluster, &format!("exam create {exam} --title Title-{exam}")).await?;
         ctl(
             &cluster,
-            &format!("roster import @{exam}.csv --exam {exam} --codes @codes-{exam}.csv"),
+            &format!("candidate import @{exam}.csv --exam {exam} --codes @codes-{exam}.csv"),
         )
         .await?;
         let times =
@@ -196,7 +196,7 @@ async fn somebody_in_two_exams_has_one_card_and_a_change_outdates_it() -> anyhow
     let cards = async |more: &str| {
         ctl(
             &cluster,
-            &format!("roster cards @codes-tet-1.csv --exam tet-1 --exam tet-2 {more}"),
+            &format!("candidate cards @codes-tet-1.csv --exam tet-1 --exam tet-2 {more}"),
         )
         .await
     };
@@ -219,7 +219,7 @@ async fn somebody_in_two_exams_has_one_card_and_a_change_outdates_it() -> anyhow
     assert!(!cluster.path("none").exists());
 
     cluster.file("name.csv", "Application No,name\nA/1,Usha\n")?;
-    ctl(&cluster, "roster import @name.csv --exam tet-1").await?;
+    ctl(&cluster, "candidate import @name.csv --exam tet-1").await?;
     assert_eq!(
         cards("@codes-tet-2.csv --outdated --each --out @again").await?["cards"],
         1
@@ -248,7 +248,7 @@ async fn cards_have_photos_and_the_boards_details(cluster: &Cluster) -> anyhow::
     fs::create_dir(cluster.path("photos"))?;
     fs::write(cluster.path("photos/a_1.PNG"), ONE_PIXEL)?;
     fs::write(cluster.path("photos/A_2.jpg"), "no picture")?;
-    let made = ctl(cluster, "roster cards @codes-tet-1.csv --exam tet-1 --exam tet-2 @codes-tet-2.csv --photos @photos --each --out @faces").await?;
+    let made = ctl(cluster, "candidate cards @codes-tet-1.csv --exam tet-1 --exam tet-2 @codes-tet-2.csv --photos @photos --each --out @faces").await?;
     assert_eq!(
         (&made["cards"], made["without_photo"].as_array().map(Vec::len)),
         (&json!(3), Some(2))

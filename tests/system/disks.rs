@@ -168,18 +168,18 @@ async fn joins_late(cluster: &Cluster) -> anyhow::Result<Child> {
     let port = |offset: u16| (cluster.plan.port_base + offset).to_string();
     let at = |offset| format!("127.0.0.1:{}", port(offset));
     let token = cluster
-        .ctl(&["node", "token", LATE, "--district", "nagpur"])
+        .ctl(&["node", "invite", LATE, "--district", "nagpur"])
         .await?;
-    let token = token["token"].as_str().context("a token")?;
+    let token = token["invitation"].as_str().context("a token")?;
     let data = cluster.path(LATE);
     let mut join = Command::new(pariksha());
     join.args(["as-node", "join", "--token", token, "--data"])
         .arg(&data);
     for coordinator in cluster.plan.coordinators() {
-        join.args(["--coordinator", &coordinator.link.to_string()]);
+        join.args(["--main-server", &coordinator.link.to_string()]);
     }
     join.args(["--link-address", &at(27), "--https-address", &at(37)])
-        .args(["--operator-address", &at(57), "--name", "localhost"])
+        .args(["--operator-address", &at(57), "--host", "localhost"])
         .args(["--public-url", &format!("https://localhost:{}", port(37))]);
     let joined = join.output().await?;
     ensure!(

@@ -211,7 +211,7 @@ async fn results(cluster: &Cluster, paper: &str, sitting: &str) -> anyhow::Resul
         ],
     ]);
     ensure!(rows == wanted, "{rows}");
-    let analysis = cluster.ctl(&["result", "analyse", sitting]).await?;
+    let analysis = cluster.ctl(&["sitting", "analyse", sitting]).await?;
     let had = [0, 200, 600].map(|place| analysis["items"][place]["candidates"].clone());
     ensure!(had == [3, 2, 1], "{had:?}");
 

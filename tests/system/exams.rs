@@ -112,7 +112,7 @@ async fn two_exams(cluster: &Cluster) -> anyhow::Result<Vec<Row>> {
         ctl(cluster, &format!("exam create {name} --title Paper-{name}")).await?;
         ctl(
             cluster,
-            &format!("roster import @{name}.csv --exam {name} --codes @codes-{name}.csv"),
+            &format!("candidate import @{name}.csv --exam {name} --codes @codes-{name}.csv"),
         )
         .await?;
         crowd::import_paper(cluster, &format!("paper-{name}.csv"), PAPER).await?;
@@ -185,7 +185,7 @@ async fn correct_by_hand(cluster: &Cluster) -> anyhow::Result<()> {
         "candidate correct 100003 --category ST --new-code @lost.csv",
     )
     .await?;
-    let old_code = refused(cluster, "roster import @codes-two.csv --exam two").await?;
+    let old_code = refused(cluster, "candidate import @codes-two.csv --exam two").await?;
     ensure!(
         old_code.contains("error") || old_code.contains("another access code"),
         "{old_code}"
@@ -203,8 +203,8 @@ async fn correct_by_hand(cluster: &Cluster) -> anyhow::Result<()> {
     let seated = export(cluster, "two").await?;
     ensure!(column(&seated, "category") == ["OPEN", "ST"]);
     ctl(cluster, "exam export two --list details --out @again.csv").await?;
-    ctl(cluster, "roster import @again.csv --exam two").await?;
-    ctl(cluster, "roster import @two.csv --exam two").await?;
+    ctl(cluster, "candidate import @again.csv --exam two").await?;
+    ctl(cluster, "candidate import @two.csv --exam two").await?;
     ensure!(
         export(cluster, "two").await? == seated,
         "no list undoes a seat or a correction"
@@ -350,7 +350,7 @@ async fn without_an_exam_shared_seats_and_extra_time_are_warnings_and_absentees_
 
     cluster.file("list.csv", "application,name,district\nA1,Om Patil,mumbai\n")?;
     ctl(&cluster, "exam create past --title Past").await?;
-    ctl(&cluster, "roster import @list.csv --exam past --codes @past.csv").await?;
+    ctl(&cluster, "candidate import @list.csv --exam past --codes @past.csv").await?;
     ensure!(
         refused(&cluster, "exam export past --list absentees --out @early.csv")
             .await?

@@ -84,7 +84,7 @@ impl Sitter {
 }
 
 async fn extend(cluster: &Cluster, node: &NodePlan, whom: &[&str], minutes: &str) -> anyhow::Result<Output> {
-    let words = ["extend", "--minutes", minutes, "--why", "the hall had no power"];
+    let words = ["extend", "--minutes", minutes, "--reason", "the hall had no power"];
     cluster.attempt(node, &[&words, whom].concat()).await
 }
 
@@ -132,7 +132,7 @@ async fn nobody_stands_in_the_way_of_others(
 
 /// One has two minutes, and the other three.
 async fn what_is_added_comes_on_top(cluster: &Cluster, node: &NodePlan, whom: &[&str]) -> anyhow::Result<()> {
-    let words = ["extend", "--add", "1", "--why", "a second cut"];
+    let words = ["extend", "--add", "1", "--reason", "a second cut"];
     let said = printed(&cluster.attempt(node, &[&words, whom].concat()).await?)?;
     ensure!(said.matches("1 minutes added").count() == 2, "{said}");
     ensure!(said.contains("5 s + 3 min for lost time"), "{said}");

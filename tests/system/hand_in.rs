@@ -175,7 +175,7 @@ impl Hall {
         let sitting = self.sitting.to_string();
         let output = self
             .cluster
-            .ctl_output(&["result", "reconcile", &sitting])
+            .ctl_output(&["sitting", "reconcile", &sitting])
             .await?;
         let report: Value = serde_json::from_slice(&output.stdout)?;
         let districts = report["districts"].as_array().context("districts")?;

@@ -157,10 +157,10 @@ fn each_kind_of_fault_is_found() {
             "```sh\nsudo pariksha-node status \\\n --fast\n```",
             "no flag --fast",
         ),
-        ("README.md", "`parikshactl roster cards`", "older way"),
+        ("README.md", "`parikshactl roster template`", "older way"),
         (
             "README.md",
-            "`pariksha-node attempt reopen 7 --why x`",
+            "`parikshactl sitting create --batch A`",
             "older way",
         ),
     ] {

@@ -62,7 +62,7 @@ impl Scene {
         std::fs::remove_dir_all(&node.data)?;
         let name = format!("{}-new", node.name);
         let token = cluster
-            .ctl(&["node", "token", &name, "--district", DISTRICT])
+            .ctl(&["node", "invite", &name, "--district", DISTRICT])
             .await?;
         let reached_at = cluster
             .plan
@@ -70,8 +70,8 @@ impl Scene {
             .map_or(node.link, |relay| relay.listen);
         let mut join = tokio::process::Command::new(pariksha());
         join.args(["as-node", "join", "--data"]).arg(&node.data);
-        join.args(["--token", token["token"].as_str().context("a token")?]);
-        join.args(["--coordinator", &cluster.plan.coordinators()[0].link.to_string()]);
+        join.args(["--token", token["invitation"].as_str().context("a token")?]);
+        join.args(["--main-server", &cluster.plan.coordinators()[0].link.to_string()]);
         join.args(["--link-address", &reached_at.to_string()]);
         join.args(["--public-url", &format!("http://localhost:{}", node.plain.port())]);
         succeeded(&join.output().await?)?;

@@ -82,10 +82,10 @@ impl Centre {
     async fn join(&self, node: &Machine, coordinator: &str, url: &str) -> anyhow::Result<String> {
         let district = node.name.split('-').next().unwrap_or_default();
         let token = self
-            .token(&format!("node token {} --district {district}", node.name))
+            .token(&format!("node invite {} --district {district}", node.name))
             .await?;
         Ok(format!(
-            "as-node join --token {token} --coordinator {coordinator} --public-url {url}"
+            "as-node join --token {token} --main-server {coordinator} --public-url {url}"
         ))
     }
 
@@ -328,8 +328,8 @@ async fn private_addresses_are_shared_once_the_upgrade_is_finished() -> anyhow::
     let mut centre = Centre::found(&lab, released).await?;
     lab.plug(&second, "wan", "203.0.113.9/24").await?;
     let join = format!(
-        "as-coordinator join --from 203.0.113.1:7400 --token {} --link-address 0.0.0.0:7400 --ops-address 203.0.113.9:7500 --cluster-key {}",
-        centre.token("coordinator token").await?,
+        "as-coordinator join --main-server 203.0.113.1:7400 --token {} --link-address 0.0.0.0:7400 --ops-address 203.0.113.9:7500 --cluster-key {}",
+        centre.token("coordinator invite").await?,
         centre.key.display()
     );
     second.says(&join, &["exit 0"]).await?;

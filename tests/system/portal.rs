@@ -138,7 +138,7 @@ async fn the_proof_is_the_centres(
     let name = format!("centre-{number}.tlog-proof");
     ctl(
         cluster,
-        &format!("exam publications tet --number {number} --candidate 1 --out @{name}"),
+        &format!("exam publications tet --publication {number} --candidate 1 --out @{name}"),
     )
     .await?;
     ensure!(

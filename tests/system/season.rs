@@ -212,7 +212,7 @@ impl Sitter {
 async fn extend(cluster: &Cluster, words: &[&str]) -> anyhow::Result<()> {
     let node = &cluster.nodes_of("mumbai")[0];
     let output = cluster
-        .attempt(node, &[&["extend", "--why", "a test"], words].concat())
+        .attempt(node, &[&["extend", "--reason", "a test"], words].concat())
         .await?;
     ensure!(
         output.status.success(),

@@ -2,7 +2,7 @@
 //! each exam, instructions, and a QR code of the address where they sign in.
 //!
 //! The program `pariksha-cards` reads cards from its standard input with a [`card_format::CardReader`] and writes
-//! files; `parikshactl roster cards` runs it. It is a separate program so that the servers neither contain a typesetter
+//! files; `parikshactl candidate cards` runs it. It is a separate program so that the servers neither contain a typesetter
 //! nor wait for one to compile.
 //!
 //! [`making::Making`] reads each card, and checks every character against the [`fonts::Fonts`]. [`press::Press`]

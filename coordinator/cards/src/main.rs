@@ -1,5 +1,5 @@
 //! `pariksha-cards` reads admit cards from standard input, writes PDF files, and reports them as JSON on standard
-//! output. `parikshactl roster cards` runs it. It makes no network requests, and reads no files other than fonts and
+//! output. `parikshactl candidate cards` runs it. It makes no network requests, and reads no files other than fonts and
 //! photos.
 
 use std::{io, path::PathBuf, process::ExitCode};
@@ -13,7 +13,7 @@ use cards::{
 };
 use clap::Parser;
 
-/// Makes admit cards as PDF from what `parikshactl roster cards` hands to it.
+/// Makes admit cards as PDF from what `parikshactl candidate cards` hands to it.
 #[derive(Debug, Parser)]
 #[command(name = "pariksha-cards", version)]
 struct Arguments {

@@ -110,7 +110,7 @@ pub(super) enum Command {
     /// Exam centres and their halls
     #[command(subcommand)]
     Venue(VenueCommand),
-    /// Lists of applicants and rosters of candidates, and their admit cards
+    /// The roster of candidates outside all exams
     #[command(subcommand)]
     Roster(RosterCommand),
     /// The list of applicants, admit cards, and each candidate's details
@@ -258,9 +258,9 @@ mod tests {
         assert!(is_taken(&format!("{sitting} --exam tet-1")));
         assert!(!is_taken(sitting) && !is_taken(&format!("{sitting} --exam tet-1 --batch A")));
         assert!(is_taken(
-            "p roster import a.csv --exam a --exam b --means Both=a,b --only Subject=b --district pune"
+            "p candidate import a.csv --exam a --exam b --means Both=a,b --only Subject=b --district pune"
         ));
-        assert!(is_taken("p roster import a.csv") && !is_taken("p roster import a.csv --means Both=a,b"));
+        assert!(is_taken("p roster import a.csv") && !is_taken("p candidate import a.csv --means Both=a,b"));
         assert!(is_taken("p exam allot a --seed 7 --spare 5%") && !is_taken("p exam allot a --spare 51"));
     }
 

@@ -62,22 +62,17 @@ const FOOTER: &str = "\
 For scripts: --json, --version, and `parikshactl help exit-codes`.";
 
 /// The superseded commands, each with its replacement. They are hidden from the help's lists, but still work.
-const OLDER_WAYS: [(&str, &str); 25] = [
+const OLDER_WAYS: [(&str, &str); 18] = [
     ("roster", "candidate"),
     ("roster import", "candidate import"),
     ("roster preview", "candidate import --dry-run"),
     ("roster template", "candidate import"),
-    ("roster cards", "candidate cards"),
     ("result", "exam results"),
     ("result score", "exam results"),
     ("result export", "exam results, or sitting export"),
     ("result normalise", "exam results"),
     ("result versions", "exam publications"),
     ("result compare", "exam publish --dry-run"),
-    ("result analyse", "sitting analyse"),
-    ("result reconcile", "sitting reconcile"),
-    ("result review", "marks review"),
-    ("result decide", "marks decide"),
     ("result correct-name", "exam exception add"),
     ("officer", "account"),
     ("officer secret", "account activate"),
@@ -85,8 +80,6 @@ const OLDER_WAYS: [(&str, &str); 25] = [
     ("officer remove", "account remove"),
     ("officer list", "account list"),
     ("paper shares", "paper deal"),
-    ("node token", "node invite"),
-    ("coordinator token", "coordinator invite"),
     ("exam adopt", "sitting create --exam"),
 ];
 

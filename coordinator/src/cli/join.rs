@@ -20,7 +20,7 @@ pub(super) struct Join {
     #[command(flatten)]
     pub(super) place: MachineArguments,
     /// The link address of one of the main server's machines
-    #[arg(long = "main-server", alias = "from", value_name = "HOST:PORT")]
+    #[arg(long = "main-server", value_name = "HOST:PORT")]
     pub(super) from: String,
     /// The invitation from `parikshactl coordinator invite`
     #[arg(long, env = "PARIKSHA_JOIN_TOKEN", hide_env_values = true)]

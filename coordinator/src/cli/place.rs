@@ -28,7 +28,7 @@ pub(super) struct MachineArguments {
     #[arg(long, value_name = "IP:PORT")]
     pub(super) ops_address: String,
     /// A further host name or address of the ops API, for its certificate
-    #[arg(long = "host", alias = "name", value_name = "HOST")]
+    #[arg(long = "host", value_name = "HOST")]
     pub(super) names: Vec<String>,
 }
 

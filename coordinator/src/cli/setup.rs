@@ -59,7 +59,6 @@ pub(super) struct Setup {
     /// For a further machine: an address of the main server, beside those in the invitation
     #[arg(
         long = "main-server",
-        alias = "centre",
         value_name = "HOST:PORT",
         conflicts_with = "cluster"
     )]
@@ -72,7 +71,7 @@ pub(super) struct Setup {
 #[derive(Debug, clap::Args)]
 pub(super) struct Reached {
     /// The host name by which districts reach this machine. With a name, another machine can take its place unnoticed
-    #[arg(long = "host", alias = "name", value_name = "HOST")]
+    #[arg(long = "host", value_name = "HOST")]
     name: Option<String>,
     /// Without --host: its IP, if it has several
     #[arg(long, value_name = "IP", conflicts_with = "name")]

@@ -43,7 +43,7 @@ fn a_nodes_token_is_not_taken_for_a_coordinators() {
         "join",
         "--data",
         &data,
-        "--from",
+        "--main-server",
         "127.0.0.1:1",
         "--token",
         &token,

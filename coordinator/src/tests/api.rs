@@ -314,7 +314,7 @@ async fn a_second_coordinator_joins_by_token_votes_and_answers_operators() {
     assert_eq!(cluster.ctl(&["district", "add", "Nagpur"]).await, 0);
     assert_eq!(
         cluster
-            .ctl(&["node", "token", "nagpur-1", "--district", "Nagpur"])
+            .ctl(&["node", "invite", "nagpur-1", "--district", "Nagpur"])
             .await,
         0
     );

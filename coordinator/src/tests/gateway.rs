@@ -151,7 +151,7 @@ async fn from_a_shipped_frame_to_an_exported_score_that_balances() {
 async fn scores_are_exported_and_balance(cluster: &Cluster, digest: Hash) {
     assert_eq!(cluster.ctl(&["result", "export", "1"]).await, 4, "not scored yet");
     assert_eq!(
-        cluster.ctl(&["result", "reconcile", "1"]).await,
+        cluster.ctl(&["sitting", "reconcile", "1"]).await,
         6,
         "not scored, so it does not balance"
     );
@@ -176,7 +176,7 @@ async fn scores_are_exported_and_balance(cluster: &Cluster, digest: Hash) {
         (report.districts[0].absent, report.districts[0].acknowledged),
         (1, 4)
     );
-    assert_eq!(cluster.ctl(&["result", "reconcile", "1"]).await, 0);
+    assert_eq!(cluster.ctl(&["sitting", "reconcile", "1"]).await, 0);
 }
 
 async fn the_same_frames_are_dumped(cluster: &Cluster, node: &Node, frames: &[Frame]) {

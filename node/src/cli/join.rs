@@ -19,13 +19,12 @@ pub(super) struct Join {
     /// The data directory to make.
     #[arg(long, value_name = "DIR", env = "PARIKSHA_NODE_DATA")]
     pub(super) data: PathBuf,
-    /// The one-time token, or a whole invitation.
+    /// The invitation from `parikshactl node invite`.
     #[arg(long)]
     pub(super) token: String,
     /// An address of the main server; may be given several times.
     #[arg(
         long = "main-server",
-        alias = "coordinator",
         value_name = "HOST:PORT",
         required = true
     )]
@@ -50,7 +49,7 @@ pub(super) struct Join {
     #[arg(long, value_name = "URL")]
     pub(super) public_url: Option<String>,
     /// A further host name or address that the HTTPS certificate shall be for; may be given several times.
-    #[arg(long = "host", alias = "name", value_name = "HOST")]
+    #[arg(long = "host", value_name = "HOST")]
     pub(super) names: Vec<String>,
 }
 
@@ -229,9 +228,9 @@ mod tests {
             "d",
             "--token",
             "t",
-            "--coordinator",
+            "--main-server",
             "c1:7000",
-            "--coordinator",
+            "--main-server",
             "c2:7000",
         ];
         Line::parse_from(line.iter().chain(more)).join
@@ -268,7 +267,7 @@ mod tests {
                 "d",
                 "--token",
                 "t",
-                "--coordinator",
+                "--main-server",
                 "127.0.0.1:7000",
             ];
             advertised(&Line::parse_from(line.iter().chain(more)).join).await

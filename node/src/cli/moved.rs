@@ -26,7 +26,7 @@ pub(super) struct Move {
     #[arg(long, value_name = "HOST:PORT")]
     advertise_link_address: Option<String>,
     /// A further host name or address that the HTTPS certificate shall be for; may be given several times.
-    #[arg(long = "host", alias = "name", value_name = "HOST")]
+    #[arg(long = "host", value_name = "HOST")]
     names: Vec<String>,
 }
 

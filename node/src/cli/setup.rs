@@ -33,7 +33,7 @@ pub(super) struct Setup {
     /// The invitation, or its file. Without it, it is taken from a USB drive, or asked for.
     invitation: Option<String>,
     /// The host name that candidates type, if not that of the invitation.
-    #[arg(long = "host", alias = "name", value_name = "HOST")]
+    #[arg(long = "host", value_name = "HOST")]
     name: Option<String>,
     /// This machine's address in the hall, where it has several.
     #[arg(long, value_name = "IP")]
@@ -42,7 +42,7 @@ pub(super) struct Setup {
     #[arg(long, default_value_t = 443, value_parser = clap::value_parser!(u16).range(1..))]
     port: u16,
     /// An address of the main server, beside those in the invitation.
-    #[arg(long = "main-server", alias = "centre", value_name = "HOST:PORT")]
+    #[arg(long = "main-server", value_name = "HOST:PORT")]
     centre: Vec<String>,
     /// Go on although the data will not outlast a restart. For trials only: the doctor and Readiness still call it a fault.
     #[arg(long)]

@@ -36,7 +36,7 @@ pub enum Newcomer {
 /// The error for text that is not a valid join token or invitation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error(
-    "this is not a join token; copy it whole, it begins with pkj1- (parikshactl node token NAME makes a new one)"
+    "this is not a join token; copy it whole, it begins with pkj1- (parikshactl node invite NAME makes a new one)"
 )]
 pub struct BadToken;
 

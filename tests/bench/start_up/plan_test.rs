@@ -17,7 +17,7 @@ const ITEMS: u16 = 150;
 /// What the plan gives a node for one attempt.
 fn planned_bytes() -> Result<f64> {
     let output = Command::new(binary::pariksha())
-        .args("as-ctl --json capacity --candidates 1 --districts 1 --items 1".split(' '))
+        .args("as-ctl --json capacity --candidates 1 --districts 1 --questions 1".split(' '))
         .output()?;
     let plan: Value = serde_json::from_slice(&output.stdout).with_context(|| format!("{output:?}"))?;
     let figure = |name: &str| {

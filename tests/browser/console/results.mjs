@@ -66,7 +66,7 @@ async function anExam(exam, index) {
   const rows = exam.people.map((one) => [one.number, one.name, one.district, one.category, one.disability ? "yes" : "no", one.medium, one.born].join());
   await ctl("exam", "create", name, "--title", exam.title, "--board", "State Council of Examination");
   const list = file(`${name}.csv`, ["number,name,district,category,disability,medium,date_of_birth", ...rows]);
-  await ctl("roster", "import", list, "--exam", name, "--codes", path(`${name}-codes.csv`));
+  await ctl("candidate", "import", list, "--exam", name, "--codes", path(`${name}-codes.csv`));
   for (const { number, access_code: code } of csv(path(`${name}-codes.csv`))) exam.people[number - first].code = code;
   [exam.paper, exam.spare] = [await aPaper(2 * index + 1), await aPaper(2 * index + 2)];
   const closes = (exam.closes = Math.ceil(Date.now() / MINUTE + 2) * MINUTE);

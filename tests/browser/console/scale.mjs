@@ -24,9 +24,9 @@ const startNode = (district) => nodes.set(district, spawn(PROGRAM, ["as-node", "
 async function addDistrict(district) {
   await ctl("district", "add", district);
   await both("account", "add", `${district} office`, "--roles", "district", "--districts", district, "--phone", "00000 00000");
-  const { token } = await ctl("node", "token", `${district.toLowerCase()}-1`, "--district", district);
+  const { invitation: token } = await ctl("node", "invite", `${district.toLowerCase()}-1`, "--district", district);
   const addresses = ["plain", "link", "https", "operator"].flatMap((name, index) => [`--${name}-address`, `${hostOf(district)}:${PORT + index}`]);
-  await atNode(district, "join", "--token", token, "--coordinator", `127.0.0.1:${PORT - 13}`, "--public-url", `https://${hostOf(district)}:${PORT + 2}`, ...addresses);
+  await atNode(district, "join", "--token", token, "--main-server", `127.0.0.1:${PORT - 13}`, "--public-url", `https://${hostOf(district)}:${PORT + 2}`, ...addresses);
   startNode(district);
 }
 

@@ -20,7 +20,7 @@ export async function anExamWithCopying() {
   const rows = Array.from({ length: PEOPLE }, (_, n) => `${FIRST + n},${n === 1 ? `Ravi ${MARKUP}` : `Teacher ${FIRST + n}`},${DISTRICTS[0]},Old School,Lab,${n + 1}`);
   const questions = Array.from({ length: QUESTIONS }, (_, n) => `A,Sum ${n} and one?,${n + 1},${n + 2},${n + 3},${n + 4}`);
   await ctl("exam", "create", EXAM, "--title", "An earlier test");
-  await ctl("roster", "import", file("copying.csv", ["number,name,district,centre,hall,seat", ...rows]), "--exam", EXAM, "--codes", path("copying-codes.csv"));
+  await ctl("candidate", "import", file("copying.csv", ["number,name,district,centre,hall,seat", ...rows]), "--exam", EXAM, "--codes", path("copying-codes.csv"));
   const { paper } = await ctl("paper", "import", file("sums.csv", ["key,stem,a,b,c,d", ...questions]), "--title", "Sums");
   const times = ["--opens", new Date(Date.now() - MINUTE).toISOString(), "--closes", new Date(Date.now() + 60 * MINUTE).toISOString(), "--duration", "30m"];
   const { id } = await ctl("sitting", "create", "--exam", EXAM, "--paper", paper, "--title", "Sums", ...times);

@@ -47,7 +47,7 @@ const shows = (text, ...wanted) => assert.ok(wanted.some((one) => text.replaceAl
 /** Plans the exam `name` in Pune by local times, and returns its sitting and its one candidate. */
 async function plans(name, number, opens) {
   await ctl("exam", "create", name, "--title", name, "--board", "School Board");
-  await ctl("roster", "import", file(`${name}.csv`, ["number,name,district", `${number},Kim Lee,pune`]), "--exam", name, "--codes", path(`${name}-codes.csv`));
+  await ctl("candidate", "import", file(`${name}.csv`, ["number,name,district", `${number},Kim Lee,pune`]), "--exam", name, "--codes", path(`${name}-codes.csv`));
   const [code] = /\w{4}-\w{4}[-\w]*/u.exec(readFileSync(path(`${name}-codes.csv`), "utf8"));
   const { paper } = await ctl("paper", "import", file(`${name}-paper.csv`, questions(name)), "--title", name);
   const rest = ["--closes", clock(opens + 2 * HOUR), "--duration", "90m", "--districts", "pune"];

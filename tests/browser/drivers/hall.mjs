@@ -74,11 +74,11 @@ async function attempt(node, does, ...words) {
 export const unlock = (node, candidate) => attempt(node, "unlock", String(candidate));
 
 /** An exam that was submitted by mistake goes on. */
-export const reopen = (node, candidate) => attempt(node, "reopen", "--why", "a mistake", String(candidate));
+export const reopen = (node, candidate) => attempt(node, "reopen", "--reason", "a mistake", String(candidate));
 
 /** There are so many minutes more than planned. */
 export const extend = (node, candidate, minutes) =>
-  attempt(node, "extend", "--minutes", String(minutes), "--why", "no power", String(candidate));
+  attempt(node, "extend", "--minutes", String(minutes), "--reason", "no power", String(candidate));
 
 /** What a command prints, also where its exit code says that a person must look. */
 const printed = async (...words) => (await run(hall.program, words).catch((failed) => failed)).stdout;
@@ -91,7 +91,7 @@ export function importAnswers(node, file) {
 
 /** What the centre's reconciliation lists of a candidate. */
 export async function listedOf(sitting, candidate) {
-  const { districts } = JSON.parse(await printed("--data", hall.data, "ctl", "--json", "result", "reconcile", String(sitting)));
+  const { districts } = JSON.parse(await printed("--data", hall.data, "ctl", "--json", "sitting", "reconcile", String(sitting)));
   return districts.flatMap(({ differences }) => differences).filter((one) => one.candidate === candidate).map(({ what }) => what);
 }
 

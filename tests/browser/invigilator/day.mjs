@@ -273,7 +273,7 @@ async function handsInForSomebody(tablet) {
   await tablet.type("Why", "had a fit");
   await tablet.look("reopen");
   await tablet.tap("Open it again", "Close");
-  await atNode(NAMES[1], "attempt", "extend", A1.candidate, "--minutes", 3, "--why", "had a fit");
+  await atNode(NAMES[1], "attempt", "extend", A1.candidate, "--minutes", 3, "--reason", "had a fit");
   await killNext(tablet);
   await tablet.sees("Opened again", "+ 3 min for lost time");
   await tablet.tap("More time…", "Computer");
@@ -358,7 +358,7 @@ async function theCentreHasEachRecordOnce(tablet, device) {
   for (const text of ["signed in to the hall", "hall reported ready", "photos imported", "bundle imported", "released at this exam server", "telephone code"]) {
     assert.equal(events.filter((row) => row.includes(text) && row.includes("by Meera Kale")).length, 1, text);
   }
-  const { districts: [{ submitted, absent, differences }] } = await ctl("result", "reconcile", SITTING);
+  const { districts: [{ submitted, absent, differences }] } = await ctl("sitting", "reconcile", SITTING);
   assert.deepEqual([submitted, absent, differences], [59, 1, []]);
   assert.match(JSON.stringify(await asOfficer("candidate", "show", C5.candidate)), /handed in for the candidate, by Meera Kale/u);
   const officer = await Desk.open(device, LINKS[0]);

@@ -22,7 +22,7 @@ const sha256 = (text) => createHash("sha256").update(text).digest("hex");
 async function plan() {
   await board("exam", "create", "tet", "--title", "TET 2027");
   const rows = NAMES.map((name, n) => `${PRESENT.candidate + n},${name},mumbai,${CODE},Ruia College,Hall 3,A${n + 1}`);
-  await board("roster", "import", fileWith("tet.csv", ["number,name,district,access_code,venue,hall,seat", ...rows].join("\n")), "--exam", "tet");
+  await board("candidate", "import", fileWith("tet.csv", ["number,name,district,access_code,venue,hall,seat", ...rows].join("\n")), "--exam", "tet");
   const questions = ["Which river flows through Nashik?,Godavari,Krishna,Tapi,Bhima", "Which peak is the highest?,Kalsubai,Salher,Torna,Rajgad"];
   const { paper } = await board("paper", "import", fileWith("paper.csv", ["key,stem,a,b,c,d", ...questions.map((row) => `A,${row}`)].join("\n")), "--title", "Paper I");
   const times = ["--opens", "now", "--closes", "+3h", "--duration", "150m"];

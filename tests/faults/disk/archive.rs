@@ -262,7 +262,7 @@ async fn the_archive_outlives_power_cuts_and_lost_files() -> Result<()> {
     );
 
     lose_files(cluster, &drive, &memories).await?;
-    ensure!(ctl(cluster, &format!("result reconcile {sitting}")).await?["balances"] == true);
+    ensure!(ctl(cluster, &format!("sitting reconcile {sitting}")).await?["balances"] == true);
     the_nodes_export_repairs(cluster, &drive).await?;
     campaign.judge(&memories, runs, ", after the repairs").await
 }

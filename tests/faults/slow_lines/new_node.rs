@@ -100,10 +100,10 @@ async fn paper(cluster: &Cluster, picture_bytes: usize) -> anyhow::Result<String
 /// Joins an empty machine in the place of `node`, through the district's line.
 async fn join(cluster: &Cluster, node: &NodePlan) -> anyhow::Result<()> {
     let token = cluster
-        .ctl(&["node", "token", "new", "--district", node.district])
+        .ctl(&["node", "invite", "new", "--district", node.district])
         .await?;
     let mut flags = vec![
-        format!("--token={}", token["token"].as_str().context("a token is text")?),
+        format!("--token={}", token["invitation"].as_str().context("a token is text")?),
         format!("--link-address={}", node.link),
         format!("--https-address={}", node.https),
         format!("--plain-address={}", node.plain),
@@ -114,7 +114,7 @@ async fn join(cluster: &Cluster, node: &NodePlan) -> anyhow::Result<()> {
     flags.extend(
         relays
             .iter()
-            .map(|relay| format!("--coordinator={}", relay.listen)),
+            .map(|relay| format!("--main-server={}", relay.listen)),
     );
     let join: Vec<&str> = std::iter::once("join")
         .chain(flags.iter().map(String::as_str))

@@ -385,7 +385,7 @@ impl Earlier {
         for exam in CLOSED_EXAMS {
             for command in [
                 "exam results EXAM --out @EXAM-after.csv",
-                "exam publications EXAM --number 1 --out @EXAM-again",
+                "exam publications EXAM --publication 1 --out @EXAM-again",
                 "exam verify @EXAM-closing",
                 "verify @EXAM-1 --closing @EXAM-closing",
             ] {

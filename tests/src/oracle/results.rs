@@ -140,7 +140,7 @@ pub async fn scores_are_right(
 pub async fn report_balances(cluster: &Cluster, sitting: SittingId) -> anyhow::Result<Value> {
     // The command itself ends with an error when a line does not balance.
     let report = cluster
-        .ctl(&["result", "reconcile", &sitting.to_string()])
+        .ctl(&["sitting", "reconcile", &sitting.to_string()])
         .await?;
     for district in report["districts"]
         .as_array()

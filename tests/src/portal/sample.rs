@@ -143,7 +143,7 @@ pub async fn register(cluster: &Cluster, exam: &str, title: &str, applicants: &s
     cluster.file("applicants.csv", applicants)?;
     ctl(
         cluster,
-        &format!("roster import @applicants.csv --exam {exam} --codes @{exam}-codes.csv"),
+        &format!("candidate import @applicants.csv --exam {exam} --codes @{exam}-codes.csv"),
     )
     .await?;
     cluster.file("rules.toml", "pass = \"60%\"\nrounding = \"exact\"\n")?;

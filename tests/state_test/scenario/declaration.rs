@@ -37,7 +37,7 @@ impl Run<'_> {
         self.decide("rules", &["exam", "rules", EXAM, &rules]).await?;
         self.exam_results(WARM_RESULTS, Phase::Ruled).await?;
 
-        let command = ["result", "analyse", &sitting.id.to_string()];
+        let command = ["sitting", "analyse", &sitting.id.to_string()];
         self.step(ANALYSE, centre.ctl(&command), async |report| {
             reports::analysis(model, &serde_json::from_str(report)?).map(|()| Metrics::new())
         })

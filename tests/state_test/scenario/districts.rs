@@ -202,17 +202,17 @@ impl Run<'_> {
     /// Scoring comes first, because a reconciliation balances only with scores.
     async fn scores(&mut self, sitting: &str) -> Result<()> {
         let Self { centre, model, .. } = *self;
-        let result = async |verb| {
+        let ask = async |noun, verb| {
             Ok(serde_json::from_str::<Value>(
-                &centre.ctl(&["result", verb, sitting]).await?,
+                &centre.ctl(&[noun, verb, sitting]).await?,
             )?)
         };
-        self.step(SCORE, result("score"), async |scored| {
+        self.step(SCORE, ask("result", "score"), async |scored| {
             ensure!(scored["scored"] == model.everybody().len());
             Ok(Metrics::new())
         })
         .await?;
-        self.step(RECONCILE, result("reconcile"), async |report| {
+        self.step(RECONCILE, ask("sitting", "reconcile"), async |report| {
             reports::reconciliation(model, report).map(|()| Metrics::new())
         })
         .await?;

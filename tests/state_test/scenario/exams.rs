@@ -56,7 +56,7 @@ impl Run<'_> {
             centre.path(&format!("codes-{earlier_exams}.csv")),
         );
         let command = [
-            "roster",
+            "candidate",
             "import",
             &roster,
             "--exam",

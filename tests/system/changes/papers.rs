@@ -177,7 +177,7 @@ async fn merit_list(cluster: &Cluster) -> Result<BTreeMap<String, String>> {
     )?;
     ops(cluster, "result score 3").await?;
     for sitting in 1..=3 {
-        let report = ops(cluster, &format!("result reconcile {sitting}")).await?;
+        let report = ops(cluster, &format!("sitting reconcile {sitting}")).await?;
         let mut pune = rows(&report["districts"]).filter(|row| row["name"] == "pune");
         ensure!(
             pune.all(|row| row["absent"] == 0),

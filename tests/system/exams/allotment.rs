@@ -217,7 +217,7 @@ async fn timed(cluster: &Cluster, line: &str) -> anyhow::Result<serde_json::Valu
 async fn cards(cluster: &Cluster, lists: &[Vec<Row>]) -> anyhow::Result<()> {
     let there = lists.iter().flatten().filter(|row| row["district"] == "d1");
     let people: BTreeSet<_> = there.map(|row| &row["number"]).collect();
-    let command = "roster cards @codes.csv --exam tet-1 --exam tet-2 --district d1 --language mr --address https://exam.example.org";
+    let command = "candidate cards @codes.csv --exam tet-1 --exam tet-2 --district d1 --language mr --address https://exam.example.org";
     for form in ["--out @venues", "--each --out @people"] {
         let made = timed(cluster, &format!("{command} {form}")).await?;
         println!("           {} cards", made["cards"]);
@@ -239,7 +239,7 @@ async fn prepare(cluster: &Cluster, size: &Size) -> anyhow::Result<()> {
     }
     timed(
         cluster,
-        "roster import @applicants.csv --exam tet-1 --exam tet-2 --means Both=tet-1,tet-2 --codes @codes.csv",
+        "candidate import @applicants.csv --exam tet-1 --exam tet-2 --means Both=tet-1,tet-2 --codes @codes.csv",
     )
     .await?;
     timed(cluster, "venue import @venues.csv").await?;

@@ -163,7 +163,7 @@ async fn register(cluster: &Cluster) -> Result<Vec<SignIn>> {
     ctl(cluster, "exam create tet --title TET").await?;
     ctl(
         cluster,
-        "roster import @applicants.csv --exam tet --codes @codes.csv",
+        "candidate import @applicants.csv --exam tet --codes @codes.csv",
     )
     .await?;
     let at_home = |row| {
@@ -317,7 +317,7 @@ async fn only_the_node_without_a_line_reopens(cluster: &Cluster) -> Result<()> {
             &candidate.to_string(),
             "--minutes",
             "30",
-            "--why",
+            "--reason",
             "pressed submit",
         ];
         let output = cluster.attempt(&cluster.nodes_of(district)[0], &command).await?;

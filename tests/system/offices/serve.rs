@@ -337,7 +337,7 @@ async fn they_are_a_pair(pc: &Machine, second: &Machine) -> Result<()> {
 async fn it_grows(lab: &Lab, pc: &Machine, browser: &reqwest::Client) -> Result<()> {
     let token = async |words| {
         anyhow::Ok(
-            ctl(pc, words).await?["token"]
+            ctl(pc, words).await?["invitation"]
                 .as_str()
                 .context("a token")?
                 .to_owned(),
@@ -351,7 +351,7 @@ async fn it_grows(lab: &Lab, pc: &Machine, browser: &reqwest::Client) -> Result<
     lab.sh("ip neighbour flush dev lab").await?;
     let join = format!(
         "as-node join --token {} --main-server 192.168.1.40:7400 --https-address 0.0.0.0:443 --public-url",
-        token("node token pc-2 --district Campus").await?
+        token("node invite pc-2 --district Campus").await?
     );
     for link in ["192.168.1.20", "192.168.1.40"] {
         let claim = format!("{join} https://192.168.1.40 --advertise-link-address {link}:7411");
@@ -371,7 +371,7 @@ async fn it_grows(lab: &Lab, pc: &Machine, browser: &reqwest::Client) -> Result<
     let join = format!(
         "as-coordinator join --token {} --main-server 192.168.1.40:7400 --link-address 192.168.1.50:7400 --ops-address 192.168.1.50:7500 \
          --cluster-key {}/cluster.key",
-        token("coordinator token").await?,
+        token("coordinator invite").await?,
         pc.data.display()
     );
     third.says(&join, &["exit 0"]).await?;

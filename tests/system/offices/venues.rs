@@ -97,7 +97,7 @@ impl Scene {
         cluster.ctl(&["venue", "import", &halls]).await?;
         cluster
             .ctl(&[
-                "roster",
+                "candidate",
                 "import",
                 &list,
                 "--exam",

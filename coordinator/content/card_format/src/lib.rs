@@ -1,5 +1,5 @@
 //! The data model of admit cards, independent of how they are typeset. An [`AdmitCard`] contains the data, and a
-//! [`CardText`] the wording. `parikshactl roster cards` sends cards to the program `pariksha-cards` with a
+//! [`CardText`] the wording. `parikshactl candidate cards` sends cards to the program `pariksha-cards` with a
 //! [`CardWriter`]. A [`Job`] is the format of version 0.4, in which all cards share one sitting; a [`CardReader`] reads
 //! both formats.
 //!

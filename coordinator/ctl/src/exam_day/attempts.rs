@@ -35,7 +35,7 @@ pub(crate) enum AttemptCommand {
         #[arg(long, value_name = "N", default_value_t = 0)]
         minutes: u16,
         /// The reason, for the record: up to 130 letters of Marathi or Hindi, 390 of English
-        #[arg(long = "reason", alias = "why", value_name = "REASON")]
+        #[arg(long = "reason", value_name = "REASON")]
         why: String,
     },
 }

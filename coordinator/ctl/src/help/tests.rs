@@ -48,22 +48,3 @@ fn an_older_way_names_a_new_one_that_exists() {
         }
     }
 }
-
-#[test]
-fn a_former_flag_is_hidden_and_means_the_same() {
-    for (command, former, flag) in [
-        ("attempt reopen 1 7", "--why", "--reason"),
-        ("exam publications tet-1", "--number", "--publication"),
-        ("candidate correct 7", "--centre", "--venue"),
-        ("capacity", "--items", "--questions"),
-    ] {
-        let parsed = |flag| {
-            let line = format!("parikshactl {command} {flag} 3");
-            let parsed: Arguments =
-                upkeep::examples::parse(program(), line.split(' ').map(Into::into)).unwrap();
-            format!("{parsed:?}")
-        };
-        assert_eq!(parsed(former), parsed(flag));
-        assert!(!help(command).contains(former));
-    }
-}

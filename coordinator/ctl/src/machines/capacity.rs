@@ -37,7 +37,7 @@ pub(crate) struct Flags {
     #[arg(long, value_parser = clap::value_parser!(u64).range(1..=1_000_000))]
     venues: Option<u64>,
     /// Questions of the paper
-    #[arg(long = "questions", alias = "items", value_name = "QUESTIONS", value_parser = clap::value_parser!(u64).range(1..=1_000))]
+    #[arg(long = "questions", value_name = "QUESTIONS", value_parser = clap::value_parser!(u64).range(1..=1_000))]
     items: u64,
     /// Candidates who sit at one time in the largest district or exam centre [default: 1.5 times the mean]
     #[arg(long, value_name = "CANDIDATES", requires = "candidates")]

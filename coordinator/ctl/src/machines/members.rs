@@ -4,9 +4,9 @@ use std::path::PathBuf;
 
 use clap::Subcommand;
 use ops_api::{
-    CoordinatorRow, JoinTokenMade, MakeNodeToken, NodeRow, UpgradeState,
+    CoordinatorRow, MakeNodeToken, NodeRow, UpgradeState,
     machines::members::{
-        FinishUpgrade, GetUpgrade, InviteCoordinator, InviteNode, ListCoordinators, ListNodes,
+        FinishUpgrade, GetUpgrade, ListCoordinators, ListNodes,
         RemoveCoordinator, RemoveNode,
     },
 };
@@ -21,7 +21,6 @@ use crate::{
     dry_run,
     failure::Failure,
     output::{Output, table},
-    times,
 };
 
 #[derive(Debug, Subcommand)]
@@ -65,14 +64,6 @@ pub(crate) enum NodeCommand {
         #[arg(long)]
         dry_run: bool,
     },
-    /// Makes a one-time token with which an exam server joins
-    Token {
-        /// The exam server's name, e.g. mumbai-1
-        name: String,
-        /// Its district, by name or number
-        #[arg(long)]
-        district: String,
-    },
     /// Lists the exam servers
     List,
     /// Answers the file of `pariksha-node renew request`: new certificates for an exam server without a line
@@ -114,8 +105,6 @@ pub(crate) enum CoordinatorCommand {
         #[arg(long)]
         dry_run: bool,
     },
-    /// Makes a one-time token with which a machine joins
-    Token,
     /// Lists the machines of the main server
     List,
     /// Removes a machine of the main server that will not come back
@@ -177,14 +166,6 @@ pub(crate) async fn node(command: NodeCommand, client: &Client, output: &Output)
             carried,
             ..
         } => invitations::replace_node(&name, undelivered, carried, client, output).await,
-        NodeCommand::Token { name, district } => {
-            let made = client
-                .call(InviteNode {
-                    body: MakeNodeToken { name, district },
-                })
-                .await?;
-            show_token(&made, output)
-        }
         NodeCommand::Remove {
             name, undelivered, ..
         } => {
@@ -256,10 +237,6 @@ pub(crate) async fn coordinator(
             dry_run::show(RemoveCoordinator { id }, &consequence, client, output).await
         }
         CoordinatorCommand::Replace { id, .. } => invitations::coordinator(Some(id), client, output).await,
-        CoordinatorCommand::Token => {
-            let made = client.call(InviteCoordinator {}).await?;
-            show_token(&made, output)
-        }
         CoordinatorCommand::List => {
             let rows = client.call(ListCoordinators {}).await?;
             output.show(&rows, |rows| coordinators(rows))
@@ -349,12 +326,3 @@ pub(crate) fn coordinators(rows: &[CoordinatorRow]) -> String {
 }
 
 /// Prints only the token on stdout, so that it can be piped. The details go to stderr.
-fn show_token(made: &JoinTokenMade, output: &Output) -> Result<(), Failure> {
-    output.show(made, |made| made.token.clone())?;
-    output.note(&format!(
-        "for id {}, to be used once, until {}",
-        made.id,
-        times::shown(made.expires)
-    ));
-    Ok(())
-}

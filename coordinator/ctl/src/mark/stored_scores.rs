@@ -54,8 +54,6 @@ pub(crate) async fn run(command: ResultCommand, client: &Client, output: &Output
             };
             normalise(request, sittings, out.as_deref(), client, output).await
         }
-        ResultCommand::Report(command) => run_report(command, client, output).await,
-        ResultCommand::Review(command) => run_review(command, client, output).await,
         ResultCommand::CorrectName {
             sitting,
             candidate,

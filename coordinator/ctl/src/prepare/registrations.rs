@@ -33,7 +33,7 @@ use papers::plural::counted;
 use protocol::{ids::SittingId, limits::ROSTER_PAGE_MAX, wording::and_more};
 
 pub(crate) use self::arguments::{ListCommand, RosterCommand};
-use self::{applicants::List, arguments::Import, past::Stage};
+use self::{applicants::{ExamFlags, List}, arguments::Import, past::Stage};
 use super::{import_flags::ColumnFlags, sittings};
 use crate::{client::Client, failure::Failure, files, output::Output, table_file, times};
 
@@ -88,21 +88,8 @@ struct ImportOptions {
 pub(crate) async fn run(command: RosterCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     match command {
         RosterCommand::Template => output.data(format!("{}\n", template::ROSTER).as_bytes()),
-        RosterCommand::Preview { file, columns, exams } if exams.exams.is_empty() => {
-            preview(&file, &columns, client, output).await
-        }
-        RosterCommand::Preview { file, columns, exams } if exams.names => {
-            class_list::preview(List::new(file, &columns, exams), client, output).await
-        }
-        RosterCommand::Preview { file, columns, exams } => List::new(file, &columns, exams)
-            .check(client, output)
-            .await?
-            .preview(output),
-        RosterCommand::Cards(options) => cards::run(*options, client, output).await,
-        RosterCommand::Import(flags) if flags.exams.exams.is_empty() => {
-            import_roster(*flags, client, output).await
-        }
-        RosterCommand::Import(flags) => import_applicants(*flags, client, output).await,
+        RosterCommand::Preview { file, columns } => preview(&file, &columns, client, output).await,
+        RosterCommand::Import { flags, correct_results } => import_roster(*flags, correct_results, client, output).await,
     }
 }
 
@@ -112,14 +99,14 @@ pub(crate) async fn run_on_list(
     output: &Output,
 ) -> Result<(), Failure> {
     match command {
-        ListCommand::Import(flags) => import_applicants(*flags, client, output).await,
+        ListCommand::Import { flags, exams } => import_applicants(*flags, *exams, client, output).await,
         ListCommand::Cards(options) => cards::run(*options, client, output).await,
     }
 }
 
-async fn import_applicants(flags: Import, client: &Client, output: &Output) -> Result<(), Failure> {
-    let has_only_names = flags.exams.names;
-    let list = List::new(flags.file, &flags.columns, flags.exams);
+async fn import_applicants(flags: Import, exams: ExamFlags, client: &Client, output: &Output) -> Result<(), Failure> {
+    let has_only_names = exams.names;
+    let list = List::new(flags.file, &flags.columns, exams);
     if has_only_names {
         return if flags.partial || flags.replace_codes {
             Err(Failure::Usage(
@@ -147,7 +134,7 @@ async fn import_applicants(flags: Import, client: &Client, output: &Output) -> R
     checked.import(flags.codes.as_deref(), client, output).await
 }
 
-async fn import_roster(flags: Import, client: &Client, output: &Output) -> Result<(), Failure> {
+async fn import_roster(flags: Import, correct_results: Vec<SittingId>, client: &Client, output: &Output) -> Result<(), Failure> {
     let Import {
         file,
         columns,
@@ -155,8 +142,6 @@ async fn import_roster(flags: Import, client: &Client, output: &Output) -> Resul
         partial,
         codes,
         replace_codes,
-        correct_results,
-        ..
     } = flags;
     if dry_run {
         return preview(&file, &columns, client, output).await;

@@ -37,7 +37,7 @@ async fn the_board_sees_852_venues_at_a_glance() {
         ("readiness --district Thane", 8),
         ("readiness --json --district Pune", 0),
         ("readiness --district Atlantis", 4),
-        ("capacity --items 150", 0),
+        ("capacity --questions 150", 0),
     ] {
         assert_eq!(
             stage.cluster.ctl(&command.split(' ').collect::<Vec<_>>()).await,

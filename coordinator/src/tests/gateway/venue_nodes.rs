@@ -35,7 +35,7 @@ async fn seated(cluster: &Cluster) -> (Node, Node) {
         format!("paper import {paper} --title Sample"),
         "sitting create --exam tet --paper 1v1 --title Morning --opens +48h --closes +2h --duration 60m"
             .to_owned(),
-        format!("roster import {applicants} --exam tet --codes {codes}"),
+        format!("candidate import {applicants} --exam tet --codes {codes}"),
         format!("venue import {venues}"),
         "exam allot tet --seed 7 --spare 0".to_owned(),
     ] {

@@ -39,7 +39,7 @@ pub(in crate::cli) struct Extend {
     #[arg(long)]
     entitled: bool,
     /// The reason, for the record: it is kept in the exam server's log and shown at the main server.
-    #[arg(long = "reason", alias = "why", value_name = "REASON")]
+    #[arg(long = "reason", value_name = "REASON")]
     why: String,
 }
 

@@ -24,7 +24,7 @@ pub(in crate::cli) struct Reopen {
     #[arg(long, value_name = "N", default_value_t = 0, value_parser = clap::value_parser!(u16).range(0..=i64::from(MINUTES_MAX)))]
     minutes: u16,
     /// The reason, for the record: it is kept in the exam server's log and shown at the main server.
-    #[arg(long = "reason", alias = "why", value_name = "REASON")]
+    #[arg(long = "reason", value_name = "REASON")]
     why: String,
 }
 

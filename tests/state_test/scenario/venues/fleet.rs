@@ -124,7 +124,7 @@ impl InvitedNode {
                 .plan
                 .coordinators()
                 .iter()
-                .map(|one| format!(" --coordinator {}", one.link)),
+                .map(|one| format!(" --main-server {}", one.link)),
         );
         centre
             .command(

@@ -294,7 +294,7 @@ async fn verified(cluster: &Cluster, arguments: &str) -> Result<Value> {
 async fn a_candidates_file_verifies(cluster: &Cluster, expected: &Expected) -> Result<()> {
     ctl(
         cluster,
-        "exam publications tet --number 2 --candidate 2 --out @om.tlog-proof",
+        "exam publications tet --publication 2 --candidate 2 --out @om.tlog-proof",
     )
     .await?;
     let report = verified(cluster, "@om.tlog-proof --closing @safe").await?;
@@ -332,7 +332,7 @@ async fn an_observer_signs(cluster: &Cluster) -> Result<()> {
 
 /// In a second copy, which verifies until it is changed.
 async fn a_changed_rank_fails(cluster: &Cluster) -> Result<()> {
-    ctl(cluster, "exam publications tet --number 2 --out @tampered").await?;
+    ctl(cluster, "exam publications tet --publication 2 --out @tampered").await?;
     verified(cluster, "@tampered --closing @safe").await?;
     let [folder, closing] = ["tampered", "safe"].map(|name| cluster.path(name).display().to_string());
     let file = Path::new(&folder).join(names::RESULTS);

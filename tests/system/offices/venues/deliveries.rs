@@ -110,7 +110,7 @@ async fn sit_without_lines(scene: &Scene, lab: &Lab, schools: &[School; 3]) -> R
         .file("moved.csv", "number,venue,hall,seat\n103,South,Lab,7\n")?;
     scene
         .cluster
-        .ctl(&["roster", "import", &moved, "--exam", "tet"])
+        .ctl(&["candidate", "import", &moved, "--exam", "tet"])
         .await?;
     for (venue, school) in schools[..2].iter().enumerate() {
         let mut clients = scene.signed_in(venue, school.urls()).await?;

@@ -109,7 +109,7 @@ impl School {
             .parse::<Invitation>()?
             .token;
         node.says(
-            &format!("as-node join --token {token} --coordinator {CENTRE}:7400 --public-url {url}"),
+            &format!("as-node join --token {token} --main-server {CENTRE}:7400 --public-url {url}"),
             &["exit 0"],
         )
         .await?;

@@ -1,4 +1,4 @@
-//! `parikshactl sitting analyse` (formerly `result analyse`) prints or saves a sitting's item analysis.
+//! `parikshactl sitting analyse` prints or saves a sitting's item analysis.
 
 use std::path::Path;
 

@@ -46,10 +46,6 @@ pub(crate) enum ResultCommand {
         #[arg(long, value_name = "FILE")]
         out: Option<PathBuf>,
     },
-    #[command(flatten)]
-    Report(ReportCommand),
-    #[command(flatten)]
-    Review(ReviewCommand),
     /// Corrects one candidate's name or roll number in the results of a sitting, and leaves the roster as it is
     CorrectName {
         /// The sitting's number
@@ -65,7 +61,7 @@ pub(crate) enum ResultCommand {
     },
 }
 
-/// The reports on a sitting, under `sitting` and under their older name `result`.
+/// The commands of `parikshactl sitting` that report on its answers.
 #[derive(Debug, Subcommand)]
 pub(crate) enum ReportCommand {
     /// Shows how hard each question was, and whether it told strong candidates from weak
@@ -90,7 +86,7 @@ pub(crate) enum ReportCommand {
     },
 }
 
-/// The answers under review, under `marks` and under their older name `result`.
+/// The commands of `parikshactl marks` for answers under review.
 #[derive(Debug, Subcommand)]
 pub(crate) enum ReviewCommand {
     /// Shows the answers that wait for a person's decision, because a question has two or the key cannot judge them
@@ -175,7 +171,7 @@ impl ResultCommand {
             Self::Score { sitting, .. }
             | Self::Compare { sitting, .. }
             | Self::Export(ExportOptions { sitting, .. }) => std::slice::from_ref(sitting),
-            Self::Versions { .. } | Self::Report(_) | Self::Review(_) | Self::CorrectName { .. } => &[],
+            Self::Versions { .. } | Self::CorrectName { .. } => &[],
         }
     }
 }

@@ -1,5 +1,4 @@
-//! `parikshactl candidate import` and `roster import --exam`, which run the steps of [`lists::application_file`] in a
-//! terminal.
+//! `parikshactl candidate import`, which runs the steps of [`lists::application_file`] in a terminal.
 
 use std::path::{Path, PathBuf};
 
@@ -26,10 +25,9 @@ use crate::{
 const EXAMPLES_SHOWN_MAX: usize = 10;
 
 #[derive(Debug, clap::Args)]
-#[command(group(clap::ArgGroup::new("about_exams").args(["answers", "only", "district", "conditions", "names"]).multiple(true).requires("exams")))]
 pub(crate) struct ExamFlags {
     /// The file is a list of applicants for this exam; may be given several times
-    #[arg(long = "exam", value_name = "EXAM", value_delimiter = ',')]
+    #[arg(long = "exam", value_name = "EXAM", value_delimiter = ',', required = true)]
     pub(super) exams: Vec<String>,
     #[command(flatten)]
     means: MeansFlags,

@@ -19,25 +19,22 @@ pub(crate) enum RosterCommand {
     /// Nothing is imported while any line has an error, unless --partial is given. A candidate without an access_code
     /// in the file who is not registered yet gets a new code; these are written to --codes, once: the main server keeps
     /// only a keyed hash. A registered candidate keeps the code they have.
-    ///
-    /// With --exam the file is an application site's export. Its key is the column application, and new people get candidate numbers. It
-    /// may also have exam, preference, category, gender, date_of_birth, mothers_name, sitting and venue. Other exams and the roster stay.
-    Import(Box<Import>),
+    Import {
+        #[command(flatten)]
+        flags: Box<Import>,
+        /// The file corrects the names of people who sat these sittings: their results take the names and roll numbers that it changes
+        #[arg(long, value_name = "SITTINGS", value_delimiter = ',', conflicts_with = "replace_codes")]
+        correct_results: Vec<SittingId>,
+    },
     /// Shows what an import of the file would change, and its errors; changes nothing
     Preview {
         /// The file
         file: PathBuf,
         #[command(flatten)]
         columns: ColumnFlags,
-        #[command(flatten)]
-        exams: ExamFlags,
     },
     /// Prints the first line of a roster: the names of its columns
     Template,
-    /// Makes admit cards as PDF, with each candidate's access code and a QR code to sign in at
-    ///
-    /// The access codes come from the codes files. Typeset by pariksha-cards, in fonts that are installed on this machine.
-    Cards(Box<CardsOptions>),
 }
 
 /// The commands of `parikshactl candidate` that work on a whole list.
@@ -54,8 +51,12 @@ pub(crate) enum ListCommand {
     ///
     /// Nothing is imported while a line has an error, unless you give --partial. In a terminal the command asks what an unknown value
     /// means. In a script it ends with exit code 5, and prints the flags to add.
-    #[command(mut_arg("exams", |flag| flag.required(true)), mut_arg("correct_results", |flag| flag.hide(true)))]
-    Import(Box<Import>),
+    Import {
+        #[command(flatten)]
+        flags: Box<Import>,
+        #[command(flatten)]
+        exams: Box<ExamFlags>,
+    },
     /// Makes admit cards as PDF, each with the access code and a QR code for signing in
     ///
     /// It needs the program pariksha-cards, and the fonts of fonts-noto-core. It names the people who get no card, and --json lists them all.
@@ -68,8 +69,6 @@ pub(crate) struct Import {
     pub(super) file: PathBuf,
     #[command(flatten)]
     pub(super) columns: ColumnFlags,
-    #[command(flatten)]
-    pub(super) exams: ExamFlags,
     /// Only show what would change
     #[arg(long)]
     pub(super) dry_run: bool,
@@ -82,12 +81,4 @@ pub(crate) struct Import {
     /// Make a new code for registered candidates too: their printed codes stop working
     #[arg(long, requires = "codes")]
     pub(super) replace_codes: bool,
-    /// The file corrects the names of people who sat these sittings: their results take the names and roll numbers that it changes
-    #[arg(
-            long,
-            value_name = "SITTINGS",
-            value_delimiter = ',',
-            conflicts_with_all = ["replace_codes", "exams"]
-        )]
-    pub(super) correct_results: Vec<SittingId>,
 }

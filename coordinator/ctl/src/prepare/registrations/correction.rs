@@ -54,7 +54,7 @@ pub(crate) struct Correction {
     #[arg(long, group = "change")]
     electives: Option<String>,
     /// The exam centre where they sit; "" for none
-    #[arg(long = "venue", alias = "centre", value_name = "NAME", group = "change")]
+    #[arg(long = "venue", value_name = "NAME", group = "change")]
     centre: Option<String>,
     /// The room in it; "" for none
     #[arg(long, group = "change")]

@@ -48,7 +48,7 @@ pub(crate) struct ListOptions {
     /// The exam's name, as `exam list` shows it
     pub(super) exam: String,
     /// Only this publication [default with --out: the newest]
-    #[arg(long = "publication", alias = "number")]
+    #[arg(long = "publication")]
     pub(super) number: Option<u32>,
     /// The folder for the auditor's set, or the candidate's file; a file that differs is never written over
     #[arg(long, value_name = "DIR|FILE")]

@@ -85,9 +85,9 @@ pub(super) async fn the_analysis_says_how_the_items_did(cluster: &Cluster) {
     assert_eq!(report.districts[&1], "Pune");
     let before: AnalysisRow = cluster.get("sittings/2/analysis?key_version=1").await;
     assert_eq!(before.items[0].facility.as_deref(), Some("0.3750"));
-    assert_eq!(cluster.ctl(&["result", "analyse", "2"]).await, 0);
+    assert_eq!(cluster.ctl(&["sitting", "analyse", "2"]).await, 0);
     let out = cluster.path("analysis.json").display().to_string();
-    assert_eq!(cluster.ctl(&["result", "analyse", "2", "--out", &out]).await, 0);
+    assert_eq!(cluster.ctl(&["sitting", "analyse", "2", "--out", &out]).await, 0);
     let written: AnalysisRow = serde_json::from_slice(&std::fs::read(&out).unwrap()).unwrap();
     assert_eq!(written, report);
 }

@@ -139,7 +139,7 @@ async fn forty_thousand_candidates_are_scored_normalised_analysed_and_exported()
         &["result", "export", "3", "--dir", &dir],
         &["result", "export", "3", "--dir", &parquet, "--format", "parquet"],
         &["result", "normalise", "--sittings", "3", "--out", &merit],
-        &["result", "analyse", "3", "--out", &analysis],
+        &["sitting", "analyse", "3", "--out", &analysis],
         &["result", "score", "2"],
     ];
     for step in steps {

@@ -40,7 +40,7 @@ async fn marks_a_tolerance_or_a_moderator_after_the_scoring_make_it_out_of_date(
         stale.outdated.unwrap(),
         "marks by people changed for candidate 201"
     );
-    assert_eq!(board.ctl("result reconcile 2").await, 6);
+    assert_eq!(board.ctl("sitting reconcile 2").await, 6);
     let folder = board.linked.cluster.path("out").display().to_string();
     assert_eq!(board.ctl(&format!("result export 2 --dir {folder}")).await, 0);
     let manifest: Value =
@@ -118,7 +118,7 @@ async fn open_attempts_later_answers_and_a_withdrawn_paper_are_warned_of() {
         (None, "withdrawn")
     );
     assert!(warns(&board.score(false).await, WarningKind::Withdrawn));
-    assert_eq!(board.ctl("result reconcile 2").await, 0, "it still balances");
+    assert_eq!(board.ctl("sitting reconcile 2").await, 0, "it still balances");
 
     board.sit(9, 2, "").await;
     assert_eq!(board.exports().await.kinds(), ["withdrawn", "unregistered"]);
@@ -275,7 +275,7 @@ async fn a_person_sees_both_devices_answers_and_decides_with_a_reason() {
         assert_eq!(
             board
                 .ctl(&format!(
-                    "result decide 2 201 1 --answer {answer} --reason telephoned"
+                    "marks decide 2 201 1 --answer {answer} --reason telephoned"
                 ))
                 .await,
             0
@@ -302,7 +302,7 @@ async fn a_person_sees_both_devices_answers_and_decides_with_a_reason() {
     assert_eq!(board.score(false).await.under_review, 1);
     assert_eq!(
         board
-            .ctl(&format!("result decide 2 201 1 --answer {second} --reason old"))
+            .ctl(&format!("marks decide 2 201 1 --answer {second} --reason old"))
             .await,
         4
     );
@@ -342,11 +342,11 @@ async fn a_chosen_essay_goes_to_the_markers_and_an_answer_that_no_key_judges_get
     board.answer(1, CHOICE, &texts[..1], false).await;
     board.end(1).await;
     let cases: Vec<ReviewRow> = board.get("review").await;
-    assert_eq!(board.ctl("result review 2").await, 0);
+    assert_eq!(board.ctl("marks review 2").await, 0);
     let longer = &cases[1].answers[1].id;
     assert_eq!(
         board
-            .ctl(&format!("result decide 2 201 2 --answer {longer} --reason x"))
+            .ctl(&format!("marks decide 2 201 2 --answer {longer} --reason x"))
             .await,
         0
     );
@@ -354,11 +354,11 @@ async fn a_chosen_essay_goes_to_the_markers_and_an_answer_that_no_key_judges_get
     assert_eq!(status[0]["new"], 1);
     assert!(board.mark(1, "longer", "asha", 4).await && board.mark(1, "longer", "ravi", 4).await);
     assert_eq!(
-        board.ctl("result decide 2 201 1 --marks 2.5 --reason x").await,
+        board.ctl("marks decide 2 201 1 --marks 2.5 --reason x").await,
         4,
         "it is worth 2"
     );
-    assert_eq!(board.ctl("result decide 2 201 1 --marks 1.5 --reason x").await, 0);
+    assert_eq!(board.ctl("marks decide 2 201 1 --marks 1.5 --reason x").await, 0);
     assert_eq!(board.score(false).await.under_review, 0);
     assert_eq!(board.exports().await.totals(), ["5.5"]);
     board.correct_key("item,marks\n1,1\n").await;

@@ -4,7 +4,7 @@
 use std::{ffi::OsString, fs, os::unix::fs::PermissionsExt, time::Duration};
 
 use anyhow::{Context, anyhow, bail};
-use protocol::{wire::invitation::Invitation, zone::Zone};
+use protocol::zone::Zone;
 use serde_json::Value;
 
 use crate::{
@@ -67,7 +67,7 @@ async fn init(system: &mut System, first: &CoordinatorPlan, zone: Option<&Zone>)
         first.ops.to_string().into(),
         "--cluster-key".into(),
         system.plan.cluster_key().into(),
-        "--name".into(),
+        "--host".into(),
         "localhost".into(),
     ];
     make(Role::Coordinator, &first.data, "init", flags).await?;
@@ -96,10 +96,10 @@ fn write_context(system: &System, first: &CoordinatorPlan) -> anyhow::Result<()>
 /// address, whose disk is gone.
 pub async fn join_coordinator(system: &mut System, coordinator: &CoordinatorPlan) -> anyhow::Result<()> {
     forget(system, coordinator).await?;
-    let token = text_of(&system.ask(&["coordinator", "token"]).await?, "token")?;
+    let token = text_of(&system.ask(&["coordinator", "invite"]).await?, "invitation")?;
     let from = leader_link(system, coordinator)?;
     let flags = vec![
-        "--from".into(),
+        "--main-server".into(),
         from.into(),
         "--token".into(),
         token.into(),
@@ -109,7 +109,7 @@ pub async fn join_coordinator(system: &mut System, coordinator: &CoordinatorPlan
         coordinator.ops.to_string().into(),
         "--cluster-key".into(),
         system.plan.cluster_key().into(),
-        "--name".into(),
+        "--host".into(),
         "localhost".into(),
     ];
     make(Role::Coordinator, &coordinator.data, "join", flags).await?;
@@ -251,26 +251,13 @@ async fn start_nodes(system: &mut System, nodes: Vec<NodePlan>, say: &dyn Fn(&st
 
 async fn join_node(system: &mut System, node: &NodePlan) -> anyhow::Result<()> {
     let name = free_name(&system.ask(&["node", "list"]).await?, &node.name);
-    let token = if node.line == VENUE.line {
-        let ask = [
-            "node",
-            "invite",
-            &name,
-            "--district",
-            node.district,
-            "--venue",
-            VENUE.name,
-        ];
-        let invitation: Invitation = text_of(&system.ask(&ask).await?[0], "invitation")?.parse()?;
-        invitation.token.to_string()
+    let invite = ["node", "invite", &name, "--district", node.district];
+    let invited = if node.line == VENUE.line {
+        system.ask(&[&invite[..], &["--venue", VENUE.name]].concat()).await?[0].take()
     } else {
-        text_of(
-            &system
-                .ask(&["node", "token", &name, "--district", node.district])
-                .await?,
-            "token",
-        )?
+        system.ask(&invite).await?
     };
+    let token = text_of(&invited, "invitation")?;
     let mut flags: Vec<OsString> = vec![
         "--token".into(),
         token.into(),
@@ -289,7 +276,7 @@ async fn join_node(system: &mut System, node: &NodePlan) -> anyhow::Result<()> {
         flags.extend(["--advertise-link-address".into(), relay.listen.to_string().into()]);
     }
     for way in system.plan.relays(node) {
-        flags.extend(["--coordinator".into(), way.listen.to_string().into()]);
+        flags.extend(["--main-server".into(), way.listen.to_string().into()]);
     }
     make(Role::Node, &node.data, "join", flags).await.map(drop)
 }

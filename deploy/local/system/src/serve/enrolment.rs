@@ -75,7 +75,7 @@ async fn join(folder: &Folder, client: &Client) -> Result<()> {
     let (place, ports) = (folder.place, folder.place.ports);
     let flags = [
         format!("--token={}", text(&invited, "token")?),
-        format!("--coordinator={}", place.at(ports.coordinator_link)),
+        format!("--main-server={}", place.at(ports.coordinator_link)),
         format!("--link-address={}", place.at(ports.node_link)),
         format!("--https-address={}", place.at(ports.exam)),
         format!("--public-url={}", place.url(ports.exam)),

@@ -116,7 +116,7 @@ fn paper() -> String {
     super::PAPER.replacen(&row(RIGHT_OPTION.0), &row("A"), 1)
 }
 
-/// Returns the applicants of `exams` as CSV for `roster import`, with new access codes.
+/// Returns the applicants of `exams` as CSV for `candidate import`, with new access codes.
 pub(crate) fn applicants(exams: &[&Exam]) -> String {
     let mut csv = String::from("number,application,name,district,exam,medium,category,access_code\n");
     let all = exams

@@ -177,7 +177,7 @@ impl Board {
     async fn register(&self) -> Result<()> {
         let mut is_registered = true;
         let list = self.plan.portal_codes().to_string_lossy().into_owned();
-        let mut import = vec!["roster", "import", &list];
+        let mut import = vec!["candidate", "import", &list];
         for &Exam { name, title, .. } in published::closed_exams(&self.plan) {
             import.extend(["--exam", name]);
             let known = self.find("exam", "name", name).await?;

@@ -128,7 +128,7 @@ async fn register(system: &mut System, exam: &str, per_district: usize) -> Resul
     // `--partial` skips a number that the user has given to somebody else.
     system
         .ask(&[
-            "roster",
+            "candidate",
             "import",
             &list.to_string_lossy(),
             "--exam",

@@ -108,7 +108,7 @@ async fn register(system: &mut System, exams: &[Planned]) -> anyhow::Result<()> 
     let _ = fs::remove_file(&codes);
     let (list, codes) = (list.to_string_lossy(), codes.to_string_lossy());
     system
-        .ask(&[&["roster", "import", &list, "--codes", &codes], &flags[..]].concat())
+        .ask(&[&["candidate", "import", &list, "--codes", &codes], &flags[..]].concat())
         .await
         .map(drop)
 }

@@ -240,6 +240,8 @@ pub(crate) fn all_still_sat(
         if service.centre.read(may_be_filled) {
             return true;
         }
+        // Evicted attempts would count as not begun. Whatever reads the answers next reports a failure to load them.
+        let _loaded = service.centre.load_blocking(sitting.id);
         let mut pieces = candidates.chunks(CANDIDATES_AT_ONCE);
         pieces.any(|piece| {
             service.centre.read(|state| {

@@ -92,7 +92,7 @@ pub(crate) struct Running {
 impl Running {
     /// Blocks the thread.
     pub(crate) fn of(service: &Service, sitting: &Sitting) -> Self {
-        let now = service.now();
+        let (now, _loaded) = (service.now(), service.centre.load_blocking(sitting.id));
         let (candidates, closes) = service.centre.read(|state| {
             let held = state
                 .all_terms(sitting)

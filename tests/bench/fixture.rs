@@ -72,9 +72,9 @@ impl Fixture {
     /// Makes one with so many candidates.
     pub(crate) async fn with_candidates(count: u32) -> Result<Self> {
         let cluster = Cluster::whole().start().await?;
-        let sign_ins = crowd::enrol_roster(&cluster, roster(count)).await?;
+        let sign_ins = crowd::by_batch::enrol_roster(&cluster, roster(count)).await?;
         let exam = Exam::made(ITEMS);
-        let sitting = crowd::open_sitting(&cluster, &exam, "170m").await?;
+        let sitting = crowd::by_batch::open_sitting(&cluster, &exam, "170m").await?;
         let nodes = cluster.nodes_of(DISTRICT);
         let node = nodes.into_iter().next().context("the district has a node")?;
         let last = sign_ins.last().context("there are candidates")?;

@@ -1,24 +1,30 @@
 //! A system that is never restarted: its CA is replaced while people sit, its certificates pass their ends, and a district without a line
 //! gets new ones by a file.
 
-use std::{fs, path::Path, time::Duration};
+use std::{fs, path::Path, sync::Arc, time::Duration};
 
 use anyhow::{Context, ensure};
 use local::{
     demo::{plan::NodePlan, relay::Line},
-    teacher::Client,
+    teacher::{Client, Memory},
 };
+use protocol::ids::SittingId;
 use tests::{
     cluster::{Cluster, eventually},
     crowd, oracle,
+    portal::sample::ctl,
 };
 
 use crate::{
     campaign::{BRISK, Campaign},
+    candidate::Candidate,
     years::{self, are_renewed, set_clock},
 };
 
 const LIMIT: Duration = Duration::from_secs(150);
+
+/// Why an exam is opened again.
+const REASON: &str = "चुकून जमा केली";
 
 /// Waits until a command's answer holds these words so often.
 async fn says(cluster: &Cluster, command: &[&str], words: &str, times: usize) -> anyhow::Result<()> {
@@ -128,14 +134,18 @@ async fn replace_ca(campaign: &Campaign, clock: &Path) -> anyhow::Result<crowd::
     Ok(memories)
 }
 
-/// The centre has an exam opened again that was handed in.
-async fn reopen(
-    cluster: &Cluster,
-    who: &crowd::SignIn,
-    sitting: protocol::ids::SittingId,
-) -> anyhow::Result<()> {
+/// One candidate hands in by mistake, the centre opens their exam again, and they hand in once more.
+async fn reopen(campaign: &Campaign, who: &crowd::SignIn, sitting: SittingId) -> anyhow::Result<Memory> {
+    let cluster = &campaign.cluster;
+    let client = crowd::client(crowd::addresses(cluster, who), who)?;
+    let (exam, tally) = (Arc::clone(&campaign.exam), Arc::clone(&campaign.tally));
+    let mut sitter = Candidate::start(client, sitting, exam, campaign.seed, tally)
+        .await?
+        .submit()
+        .await?;
+    oracle::all_is_delivered(cluster).await?;
     let (number, candidate) = (sitting.to_string(), who.candidate.to_string());
-    let command = ["attempt", "reopen", &number, &candidate, "--reason", "चुकून जमा केली"];
+    let command = ["attempt", "reopen", &number, &candidate, "--reason", REASON];
     cluster.ctl(&command).await?;
     for url in crowd::addresses(cluster, who) {
         crowd::until_shown("it is open again", LIMIT, &url, who, |views| {
@@ -146,28 +156,10 @@ async fn reopen(
         .await?;
     }
     // One incident, which stands in both `alarms` and `alarm_details`.
-    says(cluster, &["status"], "चुकून जमा केली", 2).await?;
-    says(
-        cluster,
-        &["result", "versions", &number],
-        r#""outdated":"an exam that was opened again went on"#,
-        1,
-    )
-    .await?;
-    let folder = cluster.path("export");
-    cluster
-        .ctl(&[
-            "result",
-            "export",
-            &number,
-            "--dir",
-            &folder.to_string_lossy(),
-            "--format",
-            "csv",
-        ])
-        .await?;
-    ensure!(fs::read_to_string(folder.join("events.csv"))?.contains("चुकून जमा केली"));
-    refuses(cluster, &command, "it is open").await
+    says(cluster, &["status"], REASON, 2).await?;
+    refuses(cluster, &command, "it is open").await?;
+    sitter.client.resume(sitting).await?;
+    Ok(sitter.submit().await?.client.memory)
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -194,9 +186,14 @@ async fn years_without_a_restart() -> anyhow::Result<()> {
     renew_on_day(cluster, &clock, 750).await?;
     are_renewed(cluster, 750).await?;
 
-    let last = crowd::open_sitting(cluster, exam, "60m").await?;
+    crowd::register(cluster, "later", &crowd::applicants(cluster, 4)).await?;
+    let last = crowd::open_exam(cluster, "later", &exam.csv, "60m").await?;
     crowd::wait_until_startable(cluster, sign_ins, last).await?;
-    let of_today = crowd::sit_all(cluster, sign_ins, last, exam, &BRISK).await?;
+    let mut of_today = crowd::sit_all(cluster, &sign_ins[1..], last, exam, &BRISK).await?;
+    of_today.insert(
+        sign_ins[0].candidate,
+        reopen(&campaign, &sign_ins[0], last).await?,
+    );
     println!(
         "day 750: {}",
         oracle::judge(cluster, exam, &of_today, last).await?
@@ -206,5 +203,7 @@ async fn years_without_a_restart() -> anyhow::Result<()> {
         cluster.process_ids().await? == processes,
         "somebody was restarted"
     );
-    reopen(cluster, &sign_ins[0], last).await
+    ctl(cluster, &format!("sitting export {last} --out @export")).await?;
+    ensure!(fs::read_to_string(cluster.path("export/events.csv"))?.contains(REASON));
+    Ok(())
 }

@@ -78,8 +78,7 @@ async fn power_cut_and_wrong_clocks() -> anyhow::Result<()> {
     };
     let settings = [("PARIKSHA_LOCAL_FAKETIME", library)];
     let machines = Cluster::builder().settings(&settings);
-    let mut campaign = Campaign::start("power_cut_and_wrong_clocks", machines, 4, 90).await?;
-    let last = campaign.sign_ins.remove(0);
+    let campaign = Campaign::start("power_cut_and_wrong_clocks", machines, 4, 90).await?;
     let cluster = &campaign.cluster;
     let sitting = campaign.sit();
     campaign.answers_more(4).await?;
@@ -110,27 +109,25 @@ async fn power_cut_and_wrong_clocks() -> anyhow::Result<()> {
     cluster.wan("mumbai", Line::Whole).await?;
     let memories = campaign.finish(sitting).await?;
     campaign.judge(&memories, clocks.len() * 4, "").await?;
-    begins_and_ends_as_planned(&campaign, &last).await
+    begins_and_ends_as_planned(&campaign).await
 }
 
 /// Without a line, an exam of an hour neither begins nor ends before a person has confirmed the clock, and does both afterwards.
-async fn begins_and_ends_as_planned(campaign: &Campaign, who: &crowd::SignIn) -> anyhow::Result<()> {
+async fn begins_and_ends_as_planned(campaign: &Campaign) -> anyhow::Result<()> {
     let (cluster, nodes) = (&campaign.cluster, campaign.cluster.nodes_of("mumbai"));
     let url = format!("http://localhost:{}", nodes[0].plain.port());
+    let who = &crowd::register(cluster, "later", "number,name,district\n1,Asha,mumbai\n").await?[0];
+    let sitting = crowd::open_exam(cluster, "later", &campaign.exam.csv, "60m").await?;
+    crowd::wait_until_startable(cluster, std::slice::from_ref(who), sitting).await?;
     let mut client = crowd::client(vec![url.clone()], who)?;
     cluster.wan("mumbai", Line::Cut).await?;
     off_and_on(cluster, &nodes, "+19800").await?;
     know_the_time(cluster, &nodes, false).await?;
     client.sign_in_with_retry(crowd::RETRY_LIMIT).await?;
-    ensure!(
-        client.start_with_retry(campaign.sitting, 1).await.is_err(),
-        "it began"
-    );
+    ensure!(client.start_with_retry(sitting, 1).await.is_err(), "it began");
     set_right(cluster, &nodes[0]).await?;
     confirm(&nodes[0]).await?;
-    client
-        .start_with_retry(campaign.sitting, crowd::RETRY_LIMIT)
-        .await?;
+    client.start_with_retry(sitting, crowd::RETRY_LIMIT).await?;
     let shows = async |state: &str| {
         crowd::until_shown(state, PATIENCE, &url, who, |views| views[0].state == state).await
     };

@@ -1,7 +1,5 @@
 //! Partitions, loss and delay.
 
-use std::collections::BTreeSet;
-
 use anyhow::{Context, ensure};
 use local::{
     demo::relay::Line,
@@ -12,9 +10,9 @@ use protocol::{
     outline::ResponseKind,
     response::Response,
 };
-use serde_json::Value;
+use serde_json::{Value, json};
 use tests::{
-    cluster::{Builder, Cluster, PATIENCE, PATIENT_PEERS, eventually},
+    cluster::{Builder, Cluster, PATIENCE, PATIENT_PEERS, eventually, until},
     crowd::{self, RETRY_LIMIT, SignIn},
     is_full, oracle,
 };
@@ -169,26 +167,23 @@ async fn peer_partition() -> anyhow::Result<()> {
     let memories = crowd.finish(sitting).await?;
     crowd.cluster.peers("mumbai", Line::Whole).await?;
 
-    let ambiguous = BTreeSet::from([items[1]]);
-    same_everywhere(&crowd, &clients, &split_one, &ambiguous).await?;
-    let review = crowd
-        .cluster
-        .ctl_output(&["sitting", "reconcile", &crowd.sitting.to_string()])
-        .await?;
-    let review = String::from_utf8_lossy(&review.stdout).into_owned();
-    ensure!(
-        review.contains("a person must decide"),
-        "the item is not listed: {review}"
-    );
+    nodes_agree(&clients).await?;
+    invigilator_hands_in(&crowd, &sides[0], &split_one).await?;
+    oracle::all_is_delivered(&crowd.cluster).await?;
+    oracle::close(&crowd.cluster, crowd.sitting).await?;
+    centre_decides_nothing(&crowd, &clients, &split_one, items[1]).await?;
     judge_but(&crowd, memories, &split_one).await?;
     a_person_decides(&crowd).await
 }
 
-/// The decision makes the scores out of date. `--json` does not hide that, and the advice keeps counting late answers.
+/// The reconciliation lists the question until a person picks one of its answers.
 async fn a_person_decides(campaign: &Campaign) -> anyhow::Result<()> {
     let (cluster, sitting) = (&campaign.cluster, campaign.sitting.to_string());
-    let score = ["result", "score", &sitting, "--count-late"];
-    ensure!(cluster.ctl(&score).await?["under_review"] == 1);
+    let is_undecided = async || {
+        let report = cluster.ctl_output(&["sitting", "reconcile", &sitting]).await?;
+        anyhow::Ok(String::from_utf8(report.stdout)?.contains("a person must decide"))
+    };
+    ensure!(is_undecided().await?, "the question is not listed");
     let case = &cluster.ctl(&["marks", "review", &sitting]).await?[0];
     let (candidate, item) = (case["candidate"].to_string(), case["item"].to_string());
     let answer = case["answers"][1]["id"]
@@ -198,22 +193,7 @@ async fn a_person_decides(campaign: &Campaign) -> anyhow::Result<()> {
         "marks", "decide", &sitting, &candidate, &item, "--answer", answer, "--reason", "moved",
     ];
     cluster.ctl(&decide).await?;
-    for command in [
-        &["export"][..],
-        &["analyse"],
-        &["versions"],
-        &["normalise", "--sittings"],
-    ] {
-        let output = cluster
-            .ctl_output(&[&["result"], command, &[&sitting]].concat())
-            .await?;
-        let warned = String::from_utf8_lossy(&output.stderr);
-        ensure!(
-            output.status.success() && warned.contains("out of date") && warned.contains(&score.join(" ")),
-            "result {command:?}: {warned}"
-        );
-    }
-    ensure!(cluster.ctl(&score).await?["under_review"] == 0);
+    ensure!(!is_undecided().await?, "the question is still listed");
     Ok(())
 }
 
@@ -236,45 +216,66 @@ fn choice(item: ItemNo, seq: u32, option: u8) -> Given {
     }
 }
 
-/// Both nodes and the centre hold the same merged attempt of the candidate who sat on both sides.
-async fn same_everywhere(
+/// Waits until both nodes hold the same merged attempt of the candidate who sat on both sides.
+async fn nodes_agree(clients: &[(Client, ItemNo)]) -> anyhow::Result<()> {
+    until("the merged attempt is the same at both nodes", async || {
+        let mut seen = Vec::new();
+        for (client, _) in clients {
+            seen.push(without_deliveries(&client.attempt().await?["responses"]));
+        }
+        ensure!(seen[0] == seen[1] && seen[0][3].is_object(), "{seen:?}");
+        Ok(())
+    })
+    .await
+}
+
+/// Ends an attempt from the hall page. The candidate's own hand-in would say which of two answers they meant.
+async fn invigilator_hands_in(campaign: &Campaign, node: &str, who: &SignIn) -> anyhow::Result<()> {
+    // A hall's code ends at midnight, so each try fetches it anew.
+    until("the invigilator hands in", async || {
+        let (http, sheet) = (crowd::patient_http("")?, ["hall", "sheet", "--day", "today"]);
+        let form = json!({ "name": "Invigilator", "code": campaign.cluster.ctl(&sheet).await?[0]["code"] });
+        let signed_in: Value = http
+            .post(format!("{node}/hall/sign-in"))
+            .json(&form)
+            .send()
+            .await?
+            .json()
+            .await?;
+        let token = signed_in["token"]
+            .as_str()
+            .with_context(|| signed_in.to_string())?;
+        let attempt = json!({ "sitting": campaign.sitting, "candidate": who.candidate });
+        let reply = http
+            .post(format!("{node}/hall/api/hand-in"))
+            .bearer_auth(token)
+            .json(&attempt)
+            .send()
+            .await?;
+        ensure!(reply.status().is_success(), "{}", reply.text().await?);
+        Ok(())
+    })
+    .await
+}
+
+/// The centre keeps what only one side answered, and lists the question that both answered without counting either.
+async fn centre_decides_nothing(
     campaign: &Campaign,
     clients: &[(Client, ItemNo)],
     who: &SignIn,
-    ambiguous: &BTreeSet<ItemNo>,
+    ambiguous: ItemNo,
 ) -> anyhow::Result<()> {
-    eventually("the merged attempt is the same everywhere", PATIENCE, || async {
-        let mut seen = Vec::new();
-        for (client, _) in clients {
-            let attempt = client.attempt().await.map_err(|error| error.to_string())?;
-            seen.push(without_deliveries(&attempt["responses"]));
-        }
-        let centre = central_attempt(campaign, who)
-            .await
-            .map_err(|error| format!("{error:#}"))?;
-        let review: BTreeSet<ItemNo> =
-            serde_json::from_value(centre["under_review"].clone()).map_err(|error| error.to_string())?;
-        let answered: Vec<&Value> = centre["responses"]
-            .as_array()
-            .into_iter()
-            .flatten()
-            .filter(|one| !one["response"].is_null())
-            .map(|one| &one["item"])
-            .collect();
-        let both_kept = clients
-            .iter()
-            .all(|(_, item)| answered.contains(&&Value::from(item.0)));
-        // Nobody has decided: not the centre either.
-        let undecided = ambiguous
-            .iter()
-            .all(|item| !answered.contains(&&Value::from(item.0)));
-        if seen.iter().all(|one| *one == seen[0]) && review == *ambiguous && both_kept && undecided {
-            Ok(())
-        } else {
-            Err(format!("nodes: {seen:?}\ncentre: {centre}"))
-        }
-    })
-    .await
+    let centre = central_attempt(campaign, who).await?;
+    let is_answered = |item: ItemNo| {
+        let mut responses = centre["responses"].as_array().into_iter().flatten();
+        responses.any(|one| one["item"] == item.0 && !one["response"].is_null())
+    };
+    ensure!(clients.iter().all(|(_, item)| is_answered(*item)), "{centre}");
+    ensure!(
+        centre["under_review"] == json!([ambiguous]) && !is_answered(ambiguous),
+        "{centre}"
+    );
+    Ok(())
 }
 
 /// What a node holds, without what it has heard of the centre: of two answers in one place it shows one, which may be the other

@@ -15,7 +15,7 @@ use rustix::process::{Pid, Signal, kill_process};
 use tests::{
     binary::{Release, pariksha},
     cluster::{Cluster, PATIENCE, eventually},
-    crowd::{self, Plan},
+    crowd::{self, by_batch::Plan},
     exam::Exam,
     oracle,
 };
@@ -121,7 +121,7 @@ async fn all_is_well(cluster: &Cluster, others: &[NodePlan]) -> anyhow::Result<(
 async fn begin(released: &Path) -> anyhow::Result<(Campaign, Vec<crowd::SignIn>)> {
     let cluster = Cluster::whole().program(released).start().await?;
     let exam = Arc::new(Exam::made(120));
-    let all = crowd::enrol(&cluster, 8).await?;
+    let all = crowd::by_batch::enrol(&cluster, 8).await?;
     let (later, sign_ins): (Vec<_>, Vec<_>) = all.into_iter().partition(|one| one.district == "nashik");
     let paper = crowd::import_paper(&cluster, "first.csv", &exam.csv).await?;
     let sitting = Plan {

@@ -129,7 +129,8 @@ async fn two_years_of_service() -> anyhow::Result<()> {
         cluster.restart_after(months_pass).await?;
         are_renewed(&cluster, day).await?;
     }
-    let last = crowd::open_sitting(&cluster, &exam, "60m").await?;
+    crowd::register(&cluster, "later", &crowd::applicants(&cluster, 1)).await?;
+    let last = crowd::open_exam(&cluster, "later", &exam.csv, "60m").await?;
     crowd::wait_until_startable(&cluster, &sign_ins, last).await?;
     let of_today = crowd::sit_all(&cluster, &sign_ins, last, &exam, &BRISK).await?;
     for (sitting, memories) in [(last, &of_today), (first, &memories)] {

@@ -2,7 +2,7 @@
 //! commanded through its control socket and `parikshactl`. It ends with the test.
 
 mod builder;
-pub(crate) mod ports;
+pub mod ports;
 pub(crate) mod process;
 
 use std::{
@@ -300,16 +300,21 @@ impl Cluster {
         .await
     }
 
+    /// Returns the cluster's program with its settings, which may include a shifted clock.
+    pub(crate) fn command(&self) -> tokio::process::Command {
+        let mut command = tokio::process::Command::new(&self.program);
+        command.envs(self.settings.iter().cloned()).stdin(Stdio::null());
+        command
+    }
+
     /// Runs `parikshactl --json` and gives all that it said.
     pub async fn ctl_output(&self, arguments: &[&str]) -> anyhow::Result<Output> {
-        let mut command = tokio::process::Command::new(&self.program);
+        let mut command = self.command();
         command
             .arg("--data")
             .arg(&self.plan.data)
             .args(["ctl", "--json"])
-            .args(arguments)
-            .envs(self.settings.iter().map(|(key, value)| (key, value)))
-            .stdin(Stdio::null());
+            .args(arguments);
         Ok(command.output().await?)
     }
 

@@ -1,5 +1,7 @@
 //! Candidates who sit an exam at their own pace, change answers, and remember every acknowledgement.
 
+pub mod by_batch;
+
 use std::{
     collections::{BTreeMap, VecDeque},
     sync::{
@@ -44,8 +46,11 @@ pub struct Progress {
     pub submitted: AtomicU64,
 }
 
-/// Imports a roster of `per_district` candidates in each of the cluster's districts and gives their sign-ins.
-pub async fn enrol(cluster: &Cluster, per_district: usize) -> anyhow::Result<Vec<SignIn>> {
+/// The name of the exam that [`enrol`] creates and [`open_sitting`] opens.
+pub const EXAM: &str = "tet";
+
+/// Returns a list of `per_district` applicants in each of the cluster's districts.
+pub fn applicants(cluster: &Cluster, per_district: usize) -> String {
     let (whole, districts) = (
         local::demo::sample::roster(per_district),
         cluster.plan.districts(),
@@ -53,86 +58,63 @@ pub async fn enrol(cluster: &Cluster, per_district: usize) -> anyhow::Result<Vec
     let mut lines = whole.split_inclusive('\n');
     let header = lines.next().unwrap_or_default().to_owned();
     let own = lines.filter(|line| line.split(',').any(|cell| districts.contains(&cell)));
-    enrol_roster(cluster, own.fold(header, |roster, line| roster + line)).await
+    own.fold(header, |list, line| list + line)
 }
 
-/// Imports a roster and gives its sign-ins.
-pub async fn enrol_roster(cluster: &Cluster, roster: String) -> anyhow::Result<Vec<SignIn>> {
-    let roster = cluster.file("roster.csv", roster)?;
-    let codes = cluster.path("codes.csv");
-    cluster
-        .ctl(&["roster", "import", &roster, "--codes", &codes.to_string_lossy()])
-        .await?;
-    let mut reader = csv::Reader::from_path(&codes)?;
-    let headers = reader.headers()?.clone();
-    let column = |name: &str| {
-        headers
-            .iter()
-            .position(|header| header == name)
-            .with_context(|| format!("codes have no column {name}"))
-    };
-    let (number, code, district) = (column("number")?, column("access_code")?, column("district")?);
-    let sign_in = |row: csv::Result<csv::StringRecord>| {
-        let row = row?;
-        Ok(SignIn {
-            candidate: row[number].parse()?,
-            code: row[code].into(),
-            district: row[district].into(),
+/// Creates [`EXAM`] with `per_district` candidates in each of the cluster's districts, and returns their sign-ins.
+pub async fn enrol(cluster: &Cluster, per_district: usize) -> anyhow::Result<Vec<SignIn>> {
+    register(cluster, EXAM, &applicants(cluster, per_district)).await
+}
+
+/// Creates an exam, and imports its applicants from a list with the columns `number` and `district`. Returns the
+/// sign-ins of the people who are new, in the order of the list.
+pub async fn register(cluster: &Cluster, exam: &str, applicants: &str) -> anyhow::Result<Vec<SignIn>> {
+    cluster.ctl(&["exam", "create", exam, "--title", exam]).await?;
+    let list = cluster.file(&format!("{exam}-applicants.csv"), applicants)?;
+    let codes = cluster.path(format!("{exam}-codes.csv"));
+    let import = [
+        "candidate",
+        "import",
+        &list,
+        "--exam",
+        exam,
+        "--codes",
+        &codes.to_string_lossy(),
+    ];
+    if cluster.ctl(&import).await?["codes_made"] == 0 {
+        return Ok(Vec::new());
+    }
+    let mut codes: BTreeMap<_, _> = column(&std::fs::read_to_string(codes)?, "access_code")?
+        .into_iter()
+        .collect();
+    let sign_in = |(candidate, district)| {
+        let code = codes.remove(&candidate)?;
+        Some(SignIn {
+            candidate,
+            code,
+            district,
         })
     };
-    reader.records().map(sign_in).collect()
+    Ok(column(applicants, "district")?
+        .into_iter()
+        .filter_map(sign_in)
+        .collect())
 }
 
-/// A sitting as an officer plans it.
-#[derive(Debug, Clone, Copy)]
-pub struct Plan<'a> {
-    /// What it is called.
-    pub title: &'a str,
-    /// The start of the window, as `--opens` takes it.
-    pub opens: &'a str,
-    /// The end of the window, as `--closes` takes it.
-    pub closes: &'a str,
-    /// How long an exam lasts.
-    pub duration: &'a str,
-    /// The districts' names, as the command line takes them.
-    pub districts: &'a str,
-    /// Whose; of everybody where it is empty.
-    pub batch: &'a str,
-}
-
-impl Default for Plan<'_> {
-    fn default() -> Self {
-        Self {
-            title: "Whole path",
-            opens: "now",
-            closes: "+3h",
-            duration: "60m",
-            districts: "all",
-            batch: "",
-        }
-    }
-}
-
-impl Plan<'_> {
-    /// Plans a sitting with a paper.
-    pub async fn make(&self, cluster: &Cluster, paper: &str) -> anyhow::Result<SittingId> {
-        let mut create = vec!["sitting", "create", "--paper", paper, "--title", self.title];
-        create.extend(["--opens", self.opens, "--closes", self.closes]);
-        create.extend(["--duration", self.duration, "--districts", self.districts]);
-        if !self.batch.is_empty() {
-            create.extend(["--batch", self.batch]);
-        }
-        let made = cluster.ctl(&create).await?;
-        let sitting = made["id"].as_u64().context("sitting create names the sitting")?;
-        Ok(SittingId(u32::try_from(sitting)?))
-    }
-
-    /// The same, and releases the paper.
-    pub async fn open(&self, cluster: &Cluster, paper: &str) -> anyhow::Result<SittingId> {
-        let sitting = self.make(cluster, paper).await?;
-        cluster.ctl(&["paper", "release", paper]).await?;
-        Ok(sitting)
-    }
+/// Returns the cell under `header` of each row of a CSV table, with the row's `number`.
+pub(crate) fn column(table: &str, header: &str) -> anyhow::Result<Vec<(CandidateId, String)>> {
+    let cell = |row: csv::Result<BTreeMap<String, String>>| {
+        let mut row = row?;
+        let mut take = |name: &str| {
+            row.remove(name)
+                .with_context(|| format!("the table has no column {name}"))
+        };
+        Ok((take("number")?.parse()?, take(header)?))
+    };
+    csv::Reader::from_reader(table.as_bytes())
+        .into_deserialize()
+        .map(cell)
+        .collect()
 }
 
 /// Imports a paper from a file with this name and content; gives its version.
@@ -145,19 +127,35 @@ pub async fn import_paper(cluster: &Cluster, name: &str, content: &str) -> anyho
     Ok(paper.to_owned())
 }
 
-/// Imports an exam, makes a sitting everywhere that is open now, and releases it.
-pub async fn open_sitting(cluster: &Cluster, exam: &Exam, duration: &str) -> anyhow::Result<SittingId> {
-    let paper = import_paper(cluster, "paper.csv", &exam.csv).await?;
-    open_paper(cluster, &paper, duration).await
+/// Imports a paper, and opens the sitting of [`EXAM`] with it.
+pub async fn open_sitting(cluster: &Cluster, paper: &Exam, duration: &str) -> anyhow::Result<SittingId> {
+    open_exam(cluster, EXAM, &paper.csv, duration).await
 }
 
-/// Makes a sitting everywhere with a paper that is imported already, open now, and releases the paper.
-pub async fn open_paper(cluster: &Cluster, paper: &str, duration: &str) -> anyhow::Result<SittingId> {
-    let plan = Plan {
-        duration,
-        ..Plan::default()
-    };
-    plan.open(cluster, paper).await
+/// Imports a paper from its CSV, and opens the sitting of `exam` with it.
+pub async fn open_exam(
+    cluster: &Cluster,
+    exam: &str,
+    paper: &str,
+    duration: &str,
+) -> anyhow::Result<SittingId> {
+    let paper = import_paper(cluster, "paper.csv", paper).await?;
+    open_paper(cluster, exam, &paper, duration).await
+}
+
+/// Plans a sitting of `exam` that is open in all districts for the next three hours, and releases its imported paper.
+pub async fn open_paper(
+    cluster: &Cluster,
+    exam: &str,
+    paper: &str,
+    duration: &str,
+) -> anyhow::Result<SittingId> {
+    let create = format!(
+        "sitting create --exam {exam} --paper {paper} --title Morning --opens now --closes +3h --duration {duration}"
+    );
+    let mut made = cluster.ctl(&create.split(' ').collect::<Vec<_>>()).await?;
+    cluster.ctl(&["paper", "release", paper]).await?;
+    Ok(serde_json::from_value(made["id"].take())?)
 }
 
 /// Waits until these candidates can start at each node of their districts.
@@ -202,7 +200,7 @@ pub async fn until_startable_at(url: &str, sign_in: &SignIn, sitting: SittingId)
     .await
 }
 
-/// Signs in once the roster has reached a node. Backs off, because a node takes only ten tries a minute from a candidate.
+/// Signs in once the list of candidates has reached a node. Backs off, because a node takes only ten tries a minute from a candidate.
 pub async fn signed_in_at(url: &str, sign_in: &SignIn) -> anyhow::Result<Client> {
     let mut client = client(vec![url.to_owned()], sign_in)?;
     let mut pause = Duration::from_millis(500);

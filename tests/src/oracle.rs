@@ -10,7 +10,9 @@ mod results;
 pub use acknowledged::{Found, is_answer, look_up};
 pub use closing::{edition_files, signed_root};
 pub use logs::{CentralLog, CentralLogs, central_logs, heads_are_equal, heads_are_equal_at};
-pub use results::{merged_attempts_are_what_was_told, published, report_balances, scores_are_right};
+pub use results::{
+    close, merged_attempts_are_what_was_told, published, report_balances, scores_are_right, totals,
+};
 
 use std::{fmt, time::Duration};
 
@@ -67,7 +69,8 @@ impl fmt::Display for Counts {
     }
 }
 
-/// The whole judgement: waits for delivery, then compares everything. Fails when anything is lost, doubled or different.
+/// The whole judgement: waits for delivery, closes the sitting's exam, and compares everything. Fails when anything is
+/// lost, doubled or different. Everybody who is registered must have handed in.
 pub async fn judge(
     cluster: &Cluster,
     exam: &Exam,
@@ -75,6 +78,7 @@ pub async fn judge(
     sitting: SittingId,
 ) -> anyhow::Result<Counts> {
     let mut counts = acknowledged_is_there(cluster, memories, sitting).await?;
+    close(cluster, sitting).await?;
     counts.attempts = merged_attempts_are_what_was_told(cluster, memories, sitting).await?;
     counts.scores = scores_are_right(cluster, exam, memories, sitting).await?;
     report_balances(cluster, sitting).await?;

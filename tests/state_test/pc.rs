@@ -12,7 +12,11 @@ use rustix::process::{Pid, Signal, kill_process};
 use tempfile::TempDir;
 use tests::{
     binary::pariksha,
-    cluster::{Cluster, until},
+    cluster::{
+        Cluster,
+        ports::{self, PortLease},
+        until,
+    },
     crowd::RETRY_LIMIT,
     process,
 };
@@ -31,7 +35,7 @@ pub(crate) struct Pc {
     pub importing: tokio::sync::Mutex<()>,
     log: PathBuf,
     http: reqwest::Client,
-    port: u16,
+    ports: PortLease,
     exam_url: String,
     _folder: TempDir,
 }
@@ -50,7 +54,7 @@ pub(crate) async fn stop(mut serving: Child) -> Result<()> {
 impl Pc {
     pub(crate) fn new() -> Result<Self> {
         let folder = tempfile::tempdir()?;
-        let port = std::net::TcpListener::bind("127.0.0.1:0")?.local_addr()?.port();
+        let ports = ports::leases().next().context("no range of ports is free")?;
         let http = reqwest::Client::builder()
             .no_proxy()
             .tls_danger_accept_invalid_certs(true);
@@ -59,8 +63,8 @@ impl Pc {
             importing: ().into(),
             log: folder.path().join("pc.log"),
             http: http.build()?,
-            port,
-            exam_url: format!("https://127.0.0.1:{port}"),
+            exam_url: format!("https://127.0.0.1:{}", ports.first),
+            ports,
             _folder: folder,
         })
     }
@@ -72,7 +76,7 @@ impl Pc {
                 "--address",
                 "127.0.0.1",
                 "--port",
-                &self.port.to_string(),
+                &self.ports.first.to_string(),
                 "--data",
             ])
             .arg(&self.board.plan.data)

@@ -155,7 +155,15 @@ impl Run<'_> {
             centre.ctl(&["exam", "create", exam, "--title", exam]).await?;
         }
         let exams = format!("{OTHER_EXAM},{EXAM}");
-        let command = ["candidate", "import", &roster, "--exam", &exams, "--codes", &codes];
+        let command = [
+            "candidate",
+            "import",
+            &roster,
+            "--exam",
+            &exams,
+            "--codes",
+            &codes,
+        ];
         let mut rows: Vec<Row> = Vec::new();
         self.step("roster", centre.ctl(&command), async |_| {
             rows = csv::Reader::from_path(&codes)?

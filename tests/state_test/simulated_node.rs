@@ -132,7 +132,12 @@ pub(crate) async fn join_district(cluster: &Cluster, district: u32) -> Result<()
     let invitation = cluster
         .ctl(&["node", "invite", &name, "--district", &district])
         .await?;
-    join(cluster, &name, invitation["invitation"].as_str().context("no token")?).await
+    join(
+        cluster,
+        &name,
+        invitation["invitation"].as_str().context("no token")?,
+    )
+    .await
 }
 
 /// Its identity lies in the cluster's directory, under its name.

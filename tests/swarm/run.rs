@@ -181,18 +181,10 @@ async fn sit(
 ) -> anyhow::Result<(Metrics, verdict::Verdict, Usages)> {
     let exam = Exam::of_real_items(usize::from(scenario.exam.items))?;
     let enrolled = stage::enrol(cluster, scenario, stages).await?;
-    stage::wait_for_feed(cluster, &enrolled, &[], "everybody known at every node", stages).await?;
     let planned = Instant::now() + LEAD;
     let sittings = stage::plan_sittings(cluster, scenario, &exam, planned, stages).await?;
     let halls = stage::hall_codes(cluster, scenario).await?;
-    stage::wait_for_feed(
-        cluster,
-        &enrolled,
-        &sittings,
-        "papers and keys at every node",
-        stages,
-    )
-    .await?;
+    stage::wait_for_feed(cluster, &enrolled, &sittings, stages).await?;
     // Where that took longer the sittings open a little before the teachers think so, which hurts nobody.
     let up = UP + UP_PER_THOUSAND.mul_f64(enrolled.len() as f64 / 1000.0);
     let begins = planned.max(Instant::now() + up);

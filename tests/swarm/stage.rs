@@ -1,4 +1,4 @@
-//! Sets the stage: roster, paper, sittings and the key at every node, by the same commands that people use. Says how long
+//! Sets the stage: exams, papers, sittings and the key at every node, by the same commands that people use. Says how long
 //! each stage took.
 
 use std::{collections::BTreeMap, fmt::Write, time::Duration};
@@ -64,82 +64,81 @@ impl Stages {
     }
 }
 
-/// The roster as CSV, batches by slot, and every candidate's slot.
-fn roster(scenario: &Scenario) -> (String, BTreeMap<u32, u8>) {
-    let mut csv = String::from("number,name,roll,district,batch,extra_minutes_per_hour");
-    let hall_size = scenario
-        .halls
-        .map(|halls| scenario.candidates().div_ceil(halls.get()) as usize);
-    csv.push_str(hall_size.map_or("\n", |_| ",centre,hall,seat\n"));
-    let mut slots = BTreeMap::new();
-    for (place, (district, _)) in DISTRICTS.iter().enumerate() {
-        let Some(count) = scenario.districts.get(*district) else {
-            continue;
-        };
-        let counts = scenario.by_slot(*count);
-        let of_each = (0_u8..)
-            .zip(counts)
-            .flat_map(|(slot, count)| (0..count).map(move |_| slot));
-        for (index, slot) in (1..).zip(of_each) {
-            let number = candidate_number(place, index) as u32;
-            let batch = &scenario.slots[usize::from(slot)].name;
-            let seat = hall_size.map_or_else(String::new, |size| {
-                let (hall, seat) = ((index - 1) / size + 1, (index - 1) % size + 1);
-                format!(",College of {district},Hall {hall},{seat}")
-            });
-            // Writing to a string cannot fail.
-            let _ = writeln!(
-                csv,
-                "{number},Teacher {number},{number},{district},{batch},0{seat}"
-            );
-            slots.insert(number, slot);
-        }
-    }
-    (csv, slots)
+/// The files that a board would import for a scenario. Each slot is an exam of its own.
+struct Lists {
+    /// The applicants of each slot, as CSV.
+    applicants: Vec<String>,
+    /// The exam centres as CSV, with one hall each, if the scenario has halls.
+    venues: Option<String>,
 }
 
-/// Imports the roster and gives everybody's way to sign in.
+impl Lists {
+    fn new(scenario: &Scenario) -> Self {
+        let hall_size = scenario
+            .halls
+            .map(|halls| scenario.candidates().div_ceil(halls.get()) as usize);
+        let header = hall_size.map_or(
+            "number,name,district\n",
+            |_| "number,name,district,venue,hall,seat\n",
+        );
+        let mut applicants = vec![header.to_owned(); scenario.slots.len()];
+        let mut venues = String::from("district,venue,hall,seats\n");
+        for (place, (district, _)) in DISTRICTS.iter().enumerate() {
+            let Some(count) = scenario.districts.get(*district) else {
+                continue;
+            };
+            let counts = scenario.by_slot(*count).into_iter().enumerate();
+            let slots = counts.flat_map(|(slot, count)| (0..count).map(move |_| slot));
+            for (index, slot) in slots.enumerate() {
+                let number = candidate_number(place, index + 1);
+                // Writing to a string cannot fail.
+                let seat = hall_size.map_or_else(String::new, |size| {
+                    let (venue, seat) = (index / size + 1, index % size + 1);
+                    if seat == 1 {
+                        let _ = writeln!(venues, "{district},College {venue},Lab,{size}");
+                    }
+                    format!(",College {venue},Lab,{seat}")
+                });
+                let _ = writeln!(applicants[slot], "{number},Teacher {number},{district}{seat}");
+            }
+        }
+        Self {
+            applicants,
+            venues: hall_size.map(|_| venues),
+        }
+    }
+}
+
+fn exam_name(slot: usize) -> String {
+    format!("swarm-{}", slot + 1)
+}
+
+/// Creates each slot's exam with its applicants, and returns everybody's way to sign in.
 pub(crate) async fn enrol(
     cluster: &Cluster,
     scenario: &Scenario,
     stages: &mut Stages,
 ) -> anyhow::Result<Vec<Enrolled>> {
-    let (csv, slots) = roster(scenario);
-    let file = cluster.file("swarm-roster.csv", csv)?;
-    let codes = cluster.path("swarm-codes.csv");
+    let (lists, begun) = (Lists::new(scenario), Instant::now());
+    if let Some(venues) = &lists.venues {
+        let file = cluster.file("swarm-venues.csv", venues)?;
+        cluster.ctl(&["venue", "import", &file]).await?;
+    }
+    let mut enrolled = Vec::new();
+    for (slot, applicants) in (0..).zip(&lists.applicants) {
+        let sign_ins = crowd::register(cluster, &exam_name(slot.into()), applicants).await?;
+        enrolled.extend(sign_ins.into_iter().map(|sign_in| Enrolled { sign_in, slot }));
+    }
     ensure!(
-        !codes.exists(),
-        "{} is there: this system has had a swarm; start with an empty one",
-        codes.display()
+        enrolled.len() == scenario.candidates() as usize,
+        "this system knows some of the swarm's candidate numbers; start with an empty one"
     );
-    let begun = Instant::now();
-    cluster
-        .ctl(&["roster", "import", &file, "--codes", &codes.to_string_lossy()])
-        .await?;
-    stages.done(&format!("roster of {} imported", slots.len()), begun);
-    let mut reader = csv::Reader::from_path(&codes)?;
-    let headers = reader.headers()?.clone();
-    let column = |name: &str| {
-        let place = headers.iter().position(|header| header == name);
-        place.with_context(|| format!("the codes have no column {name}"))
-    };
-    let (number, code, district) = (column("number")?, column("access_code")?, column("district")?);
-    let enrolled = reader.records().map(|row| {
-        let row = row?;
-        let candidate: u32 = row[number].parse()?;
-        Ok(Enrolled {
-            sign_in: SignIn {
-                candidate: protocol::ids::CandidateId(candidate),
-                code: row[code].into(),
-                district: row[district].into(),
-            },
-            slot: *slots.get(&candidate).context("a code of a stranger")?,
-        })
-    });
-    enrolled.collect()
+    enrolled.sort_by_key(|one| one.sign_in.candidate);
+    stages.done(&format!("{} applicants imported", enrolled.len()), begun);
+    Ok(enrolled)
 }
 
-/// Imports the paper and plans a sitting for each slot of a run that begins then.
+/// Imports the paper for each slot's exam, and plans its sitting for a run that begins at `begins`.
 pub(crate) async fn plan_sittings(
     cluster: &Cluster,
     scenario: &Scenario,
@@ -148,48 +147,23 @@ pub(crate) async fn plan_sittings(
     stages: &mut Stages,
 ) -> anyhow::Result<Vec<SittingId>> {
     let begun = Instant::now();
-    let file = cluster.file("swarm-paper.csv", &exam.csv)?;
-    let imported = cluster
-        .ctl(&["paper", "import", &file, "--title", "Swarm"])
-        .await?;
-    let paper = imported["paper"]
-        .as_str()
-        .context("paper import names the paper")?
-        .to_owned();
     let mut sittings = Vec::new();
     let districts = scenario.districts.keys().cloned().collect::<Vec<_>>().join(",");
-    for slot in &scenario.slots {
+    for (index, slot) in scenario.slots.iter().enumerate() {
+        let paper = crowd::import_paper(cluster, "swarm-paper.csv", &exam.csv).await?;
         let opens = begins + Duration::from_secs_f64(scenario.compressed(slot.opens_seconds));
         // An instant and not a wait, which `parikshactl` would count from its own start; whole seconds, never later than meant.
         let opens = Timestamp::now() + opens.saturating_duration_since(Instant::now());
-        let opens = Timestamp::from_second(opens.as_second())?.to_string();
-        let made = cluster
-            .ctl(&[
-                "sitting",
-                "create",
-                "--paper",
-                &paper,
-                "--title",
-                &slot.name,
-                "--opens",
-                &opens,
-                "--closes",
-                "+2h",
-                "--duration",
-                ATTEMPT,
-                "--districts",
-                &districts,
-                "--batch",
-                &slot.name,
-            ])
-            .await?;
-        let id = made["id"].as_u64().or_else(|| made["sitting"].as_u64());
-        sittings.push(SittingId(u32::try_from(
-            id.context("sitting create names the sitting")?,
-        )?));
+        let opens = Timestamp::from_second(opens.as_second())?;
+        let create = format!(
+            "sitting create --exam {} --paper {paper} --opens {opens} --closes +2h --duration {ATTEMPT} --districts {districts} --title",
+            exam_name(index)
+        );
+        let create: Vec<&str> = create.split(' ').chain([slot.name.as_str()]).collect();
+        sittings.push(serde_json::from_value(cluster.ctl(&create).await?["id"].take())?);
+        cluster.ctl(&["paper", "release", &paper]).await?;
     }
-    cluster.ctl(&["paper", "release", &paper]).await?;
-    stages.done("paper sealed, sittings planned, key released", begun);
+    stages.done("papers sealed, sittings planned, keys released", begun);
     Ok(sittings)
 }
 
@@ -205,16 +179,15 @@ pub(crate) async fn hall_codes(cluster: &Cluster, scenario: &Scenario) -> anyhow
     Ok(codes)
 }
 
-/// Waits until every node of every district that sits knows the last candidate of each slot and, where sittings are
-/// named, has their sealed paper and its key.
+/// Waits until every node of every district that sits knows the last candidate of each slot, and has their sealed
+/// paper and its key.
 pub(crate) async fn wait_for_feed(
     cluster: &Cluster,
     enrolled: &[Enrolled],
     sittings: &[SittingId],
-    what: &str,
     stages: &mut Stages,
 ) -> anyhow::Result<()> {
-    let begun = Instant::now();
+    let (what, begun) = ("candidates, papers and keys at every node", Instant::now());
     let mut last: BTreeMap<(&str, u8), &SignIn> = BTreeMap::new();
     for one in enrolled {
         last.insert((&one.sign_in.district, one.slot), &one.sign_in);
@@ -224,12 +197,11 @@ pub(crate) async fn wait_for_feed(
             .iter()
             .filter(|((district, _), _)| *district == node.district);
         for ((_, slot), one) in of_district {
-            let sitting = sittings.get(usize::from(*slot));
+            let sitting = sittings[usize::from(*slot)];
             let waited_for = format!("{what} at {} (candidate {})", node.name, one.candidate);
             let url = format!("http://localhost:{}", node.plain.port());
             crowd::until_shown(&waited_for, FEED_WITHIN, &url, one, |views| {
-                let is_there = |sitting| views.iter().any(|view| view.id == sitting && view.released);
-                sitting.is_none_or(|sitting| is_there(*sitting))
+                views.iter().any(|view| view.id == sitting && view.released)
             })
             .await?;
         }
@@ -243,20 +215,19 @@ mod unit_tests {
     use super::*;
 
     #[test]
-    fn the_roster_has_everybody_in_their_slot() {
+    fn each_slots_list_has_its_share_of_the_applicants() {
         let scenario = Scenario::read("reference").unwrap().scaled_to(1000).unwrap();
-        let (csv, slots) = roster(&scenario);
-        assert_eq!((csv.lines().count(), slots.len()), (1001, 1000));
-        assert_eq!(csv.matches(",evening,").count(), 100);
-        assert_eq!(slots.values().filter(|slot| **slot == 0).count(), 600);
+        let lists = Lists::new(&scenario).applicants;
+        let rows: Vec<_> = lists.iter().map(|list| list.lines().count() - 1).collect();
+        assert_eq!(rows, [600, 300, 100]);
     }
 
     #[test]
-    fn the_roster_has_as_many_halls_as_were_asked_for() {
+    fn there_are_as_many_halls_as_were_asked_for() {
         let mut scenario = Scenario::read("steady").unwrap();
         scenario.halls = std::num::NonZeroU32::new(200);
-        let (csv, _) = roster(&scenario);
-        assert_eq!(csv.lines().filter(|row| row.ends_with(",1")).count(), 200);
-        assert!(csv.lines().all(|row| row.split(',').count() == 9));
+        let lists = Lists::new(&scenario);
+        assert_eq!(lists.venues.unwrap().lines().count(), 201);
+        assert_eq!(lists.applicants[0].matches(",Lab,1\n").count(), 200);
     }
 }

@@ -97,7 +97,7 @@ pub(crate) async fn judge(
     Ok(verdict)
 }
 
-/// Compares attempts and scores of each sitting.
+/// Closes each slot's exam, and compares its attempts and results.
 async fn results(
     cluster: &Cluster,
     exam: &Exam,
@@ -107,15 +107,15 @@ async fn results(
     verdict: &mut Verdict,
 ) -> anyhow::Result<()> {
     let begun = Instant::now();
+    for sitting in sittings {
+        oracle::close(cluster, *sitting).await?;
+    }
+    stages.done("closed", begun);
+    let begun = Instant::now();
     for (memories, sitting) in slots.iter().zip(sittings) {
         verdict.attempts += oracle::merged_attempts_are_what_was_told(cluster, memories, *sitting).await?;
     }
     stages.done(&format!("{} merged attempts compared", verdict.attempts), begun);
-    let begun = Instant::now();
-    for sitting in sittings {
-        cluster.ctl(&["result", "score", &sitting.to_string()]).await?;
-    }
-    stages.done("scored", begun);
     let begun = Instant::now();
     for (memories, sitting) in slots.iter().zip(sittings) {
         verdict.scores += oracle::scores_are_right(cluster, exam, memories, *sitting).await?;

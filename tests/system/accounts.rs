@@ -9,7 +9,7 @@ use protocol::role::Role;
 use reqwest::StatusCode;
 use tests::{
     cluster::{Cluster, PATIENCE, eventually},
-    crowd::{self, Pace, Plan},
+    crowd::{self, Pace, by_batch::Plan},
     exam::Exam,
     oracle,
 };
@@ -109,7 +109,7 @@ async fn verdicts_wait_for_the_end_of_the_exam(
     officers: &Officers<'_>,
     staff: &Staff<'_>,
 ) -> Result<()> {
-    let (exam, sign_ins) = (Arc::new(Exam::made(3)), crowd::enrol(cluster, 1).await?);
+    let (exam, sign_ins) = (Arc::new(Exam::made(3)), crowd::by_batch::enrol(cluster, 1).await?);
     let sitting = Plan::default()
         .make(
             cluster,

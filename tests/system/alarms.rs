@@ -29,8 +29,11 @@ async fn each_trouble_is_an_alarm_while_it_lasts() -> anyhow::Result<()> {
         .districts(&["mumbai", "pune", "nashik"])
         .start()
         .await?;
-    let (exam, sign_ins) = (Arc::new(Exam::made(3)), crowd::enrol(&cluster, 1).await?);
-    let sitting = crowd::open_sitting(&cluster, &exam, "60m").await?;
+    let (exam, sign_ins) = (
+        Arc::new(Exam::made(3)),
+        crowd::by_batch::enrol(&cluster, 1).await?,
+    );
+    let sitting = crowd::by_batch::open_sitting(&cluster, &exam, "60m").await?;
     crowd::wait_until_startable(&cluster, &sign_ins, sitting).await?;
     centre_shows(&cluster, "all is well", |status| {
         let pune = node(status, "pune-1");

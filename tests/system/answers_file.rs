@@ -40,7 +40,7 @@ async fn answers_that_a_device_could_not_send_are_imported_from_its_file_and_cou
 {
     let cluster = Cluster::builder().districts(&["mumbai", "pune"]).start().await?;
     let exam = Exam::made(6);
-    let sign_ins = crowd::enrol(&cluster, 1).await?;
+    let sign_ins = crowd::register(&cluster, crowd::EXAM, "number,name,district\n1,Asha,pune\n").await?;
     let sitting = crowd::open_sitting(&cluster, &exam, "60m").await?;
     crowd::wait_until_startable(&cluster, &sign_ins, sitting).await?;
     let sign_in = sign_ins

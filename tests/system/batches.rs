@@ -125,7 +125,7 @@ async fn no_page_speaks_of_batches_until_there_is_a_roster() -> Result<()> {
     for address in ["/exams/tet", "/portal", "/people", "/papers"] {
         assert!(seen.contains(address), "no link leads to {address}");
     }
-    crowd::enrol(&cluster, 1).await?;
+    crowd::by_batch::enrol(&cluster, 1).await?;
     console.shows("/today", r#"href="/batches""#).await?;
     console.shows("/batches", "Import a roster").await
 }

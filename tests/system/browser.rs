@@ -21,7 +21,7 @@ use serde_json::Value;
 use tests::{
     binary::workspace,
     cluster::Cluster,
-    crowd::{self, Plan, SignIn},
+    crowd::{self, SignIn, by_batch::Plan},
     exam::Exam,
     oracle,
 };
@@ -33,7 +33,7 @@ async fn browser_sits_the_exam_and_the_score_is_right() -> anyhow::Result<()> {
     }
     let cluster = Cluster::builder().districts(&["pune", "nagpur"]).start().await?;
     let exam = Exam::made(9);
-    let sign_ins = crowd::enrol(&cluster, 2).await?;
+    let sign_ins = crowd::by_batch::enrol(&cluster, 2).await?;
     order::nothing_is_shuffled(&cluster, &sign_ins).await?;
     let paper = crowd::import_paper(&cluster, "paper.csv", &exam.csv).await?;
     let plan = Plan {

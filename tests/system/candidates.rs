@@ -38,7 +38,7 @@ async fn removed_candidates_leave_the_nodes_and_lose_no_answer() -> anyhow::Resu
         .map(|(number, name)| format!("{number},{name},mumbai"))
         .collect();
     let sign_ins =
-        crowd::enrol_roster(&cluster, format!("number,name,district\n{}", rows.join("\n"))).await?;
+        crowd::by_batch::enrol_roster(&cluster, format!("number,name,district\n{}", rows.join("\n"))).await?;
     import_photos(&cluster).await?;
     nodes_hold(&cluster, &[1, 2, 3, 4, 5]).await?;
     remove(&cluster, "1").await?;
@@ -50,7 +50,7 @@ async fn removed_candidates_leave_the_nodes_and_lose_no_answer() -> anyhow::Resu
     remove(&cluster, "2").await?;
 
     let exam = Exam::made(3);
-    let sitting = crowd::open_sitting(&cluster, &exam, "60m").await?;
+    let sitting = crowd::by_batch::open_sitting(&cluster, &exam, "60m").await?;
     crowd::wait_until_startable(&cluster, &sign_ins[2..], sitting).await?;
     let mut clients = vec![begin(&cluster, &sign_ins[2], sitting).await?];
     let mut waiting = client(&cluster, &sign_ins[4])?;

@@ -21,8 +21,8 @@ async fn cards_are_made_from_the_codes_of_an_import() -> anyhow::Result<()> {
         .districts(&["mumbai", "pune", "nashik"])
         .start()
         .await?;
-    let sign_ins = crowd::enrol_roster(&cluster, ROSTER.to_owned()).await?;
-    let sitting = crowd::open_sitting(&cluster, &Exam::made(3), "60m")
+    let sign_ins = crowd::by_batch::enrol_roster(&cluster, ROSTER.to_owned()).await?;
+    let sitting = crowd::by_batch::open_sitting(&cluster, &Exam::made(3), "60m")
         .await?
         .to_string();
     let text = |name: &str| cluster.path(name).to_string_lossy().into_owned();
@@ -108,12 +108,12 @@ fn says(pdf: &Path, wanted: &[&str]) -> anyhow::Result<()> {
 async fn a_card_has_todays_name_and_only_a_code_that_works() -> anyhow::Result<()> {
     binary::pariksha_cards();
     let cluster = Cluster::builder().districts(&["pune"]).start().await?;
-    crowd::enrol_roster(
+    crowd::by_batch::enrol_roster(
         &cluster,
         "number,name,district\n1,Asha,pune\n2,Ravi,pune\n".into(),
     )
     .await?;
-    let sitting = crowd::open_sitting(&cluster, &Exam::made(3), "60m").await?;
+    let sitting = crowd::by_batch::open_sitting(&cluster, &Exam::made(3), "60m").await?;
     cluster.file("name.csv", "number,name\n1,Usha\n")?;
     cluster.file("lost.csv", "number\n2\n")?;
     ctl(&cluster, "roster import @name.csv").await?;

@@ -203,7 +203,7 @@ async fn a_system_is_checked_drilled_backed_up_and_restored() -> anyhow::Result<
     // The backup has no answer: the nodes bring them again.
     let backup = only_a_whole_backup_opens_and_only_with_its_key(&cluster).await?;
     let memories = crowd::sit_all(&cluster, &sign_ins, sitting, &exam, &PACE).await?;
-    oracle::judge(&cluster, &exam, &memories, sitting).await?;
+    oracle::acknowledged_is_there(&cluster, &memories, sitting).await?;
     let refused = restored(&cluster, &backup, cluster.plan.coordinator(1).data).await?;
     ensure!(refused.contains("take another machine or directory"), "{refused}");
     let refused = restored(&cluster, &backup, cluster.path("second-centre")).await?;

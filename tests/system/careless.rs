@@ -163,6 +163,7 @@ async fn exams_go_on_where_log_lines_go_nowhere_and_answers_are_deleted() -> any
         sits_while_answers_are_deleted(&cluster, sitting, &exam, &nashik[0]),
     )?;
     memories.extend(deleted);
+    memories.extend(crowd::sit_all(&cluster, &nashik[1..], sitting, &exam, &PACE).await?);
     let counts = oracle::judge(&cluster, &exam, &memories, sitting).await?;
     println!("{counts}");
 

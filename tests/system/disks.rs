@@ -154,11 +154,11 @@ async fn enters_later(cluster: &Cluster, first: u32) -> anyhow::Result<()> {
 /// A sitting of the evening, which no copy of the morning knows.
 async fn plans_another(cluster: &Cluster) -> anyhow::Result<SittingId> {
     let paper = crowd::import_paper(cluster, "evening.csv", &Exam::made(2).csv).await?;
-    let plan = crowd::Plan {
+    let plan = crowd::by_batch::Plan {
         title: "Evening",
         opens: "+4h",
         closes: "+6h",
-        ..crowd::Plan::default()
+        ..crowd::by_batch::Plan::default()
     };
     plan.make(cluster, &paper).await
 }
@@ -282,8 +282,8 @@ async fn nodes_follow(cluster: &Cluster) -> anyhow::Result<()> {
 async fn emptied_folders_and_a_centre_of_yesterday_lose_nothing() -> anyhow::Result<()> {
     let cluster = Cluster::whole().start().await?;
     let exam = Arc::new(Exam::made(12));
-    let sign_ins = crowd::enrol(&cluster, 2).await?;
-    let sitting = crowd::open_sitting(&cluster, &exam, "60m").await?;
+    let sign_ins = crowd::by_batch::enrol(&cluster, 2).await?;
+    let sitting = crowd::by_batch::open_sitting(&cluster, &exam, "60m").await?;
     crowd::wait_until_startable(&cluster, &sign_ins, sitting).await?;
     let (first, second): (Vec<SignIn>, Vec<SignIn>) =
         sign_ins.into_iter().partition(|one| one.candidate.0 % 2 == 0);

@@ -74,7 +74,7 @@ async fn has_alarm(cluster: &Cluster) -> anyhow::Result<bool> {
 #[tokio::test(flavor = "multi_thread")]
 async fn each_is_scored_on_the_electives_that_they_began_with() -> anyhow::Result<()> {
     let cluster = Cluster::start().await?;
-    let sign_ins = crowd::enrol_roster(&cluster, ROSTER.into()).await?;
+    let sign_ins = crowd::by_batch::enrol_roster(&cluster, ROSTER.into()).await?;
     let paper = crowd::import_paper(&cluster, "paper.csv", &paper()?).await?;
     let create = format!(
         "sitting create --paper {paper} --title II --opens now --closes +3h --duration 60m --districts mumbai"

@@ -42,8 +42,8 @@ async fn what_was_accepted_can_be_proved_and_carried_on_a_stick() -> anyhow::Res
         .start()
         .await?;
     let exam = Arc::new(Exam::made(10));
-    let sign_ins = crowd::enrol(&cluster, 2).await?;
-    let sitting = crowd::open_sitting(&cluster, &exam, "60m").await?;
+    let sign_ins = crowd::by_batch::enrol(&cluster, 2).await?;
+    let sitting = crowd::by_batch::open_sitting(&cluster, &exam, "60m").await?;
     crowd::wait_until_startable(&cluster, &sign_ins, sitting).await?;
     oracle::all_is_delivered(&cluster).await?;
     let pune = cluster.nodes_of("pune").pop().context("pune has a node")?;

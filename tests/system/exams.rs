@@ -224,7 +224,7 @@ async fn beside_the_roster(cluster: &Cluster, codes: &[Row]) -> anyhow::Result<(
         stranger.contains("has 1 error") || stranger.contains("Om Patil"),
         "{stranger}"
     );
-    let by_batch = crowd::enrol_roster(
+    let by_batch = crowd::by_batch::enrol_roster(
         cluster,
         "number,name,district,medium\n7,Ravi,mumbai,\n100001,Asha S Kale,mumbai,ur\n".into(),
     )
@@ -328,7 +328,7 @@ async fn without_an_exam_shared_seats_and_extra_time_are_warnings_and_absentees_
 -> anyhow::Result<()> {
     let cluster = Cluster::start().await?;
     let roster = "number,name,district,batch,disability,centre,seat\n1,Asha,mumbai,a,yes,School,A1\n2,Ravi,mumbai,b,no,School,A1\n";
-    crowd::enrol_roster(&cluster, roster.into()).await?;
+    crowd::by_batch::enrol_roster(&cluster, roster.into()).await?;
     crowd::import_paper(&cluster, "paper.csv", &tests::exam::Exam::made(2).csv).await?;
     let plan = async |batch: &str, opens: &str| {
         let line = format!(
@@ -350,7 +350,11 @@ async fn without_an_exam_shared_seats_and_extra_time_are_warnings_and_absentees_
 
     cluster.file("list.csv", "application,name,district\nA1,Om Patil,mumbai\n")?;
     ctl(&cluster, "exam create past --title Past").await?;
-    ctl(&cluster, "candidate import @list.csv --exam past --codes @past.csv").await?;
+    ctl(
+        &cluster,
+        "candidate import @list.csv --exam past --codes @past.csv",
+    )
+    .await?;
     ensure!(
         refused(&cluster, "exam export past --list absentees --out @early.csv")
             .await?

@@ -84,7 +84,13 @@ impl Sitter {
 }
 
 async fn extend(cluster: &Cluster, node: &NodePlan, whom: &[&str], minutes: &str) -> anyhow::Result<Output> {
-    let words = ["extend", "--minutes", minutes, "--reason", "the hall had no power"];
+    let words = [
+        "extend",
+        "--minutes",
+        minutes,
+        "--reason",
+        "the hall had no power",
+    ];
     cluster.attempt(node, &[&words, whom].concat()).await
 }
 
@@ -144,7 +150,7 @@ async fn what_is_added_comes_on_top(cluster: &Cluster, node: &NodePlan, whom: &[
 async fn more_time_reaches_candidates_before_and_after_the_deadline_handed_them_in() -> anyhow::Result<()> {
     let cluster = Cluster::builder().settings(&PATIENT_PEERS).start().await?;
     let exam = Arc::new(Exam::made(6));
-    let sign_ins = crowd::enrol(&cluster, 3).await?;
+    let sign_ins = crowd::enrol(&cluster, 2).await?;
     let sitting = crowd::open_sitting(&cluster, &exam, PLANNED).await?;
     crowd::wait_until_startable(&cluster, &sign_ins, sitting).await?;
     cluster.has_durability("mumbai", "district").await?;

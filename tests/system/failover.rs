@@ -140,7 +140,7 @@ async fn holds_all(client: &Client) -> anyhow::Result<()> {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_change_counts_at_a_node_that_missed_the_last_move() -> anyhow::Result<()> {
     let (cluster, exam) = (Cluster::start().await?, Exam::made(ITEMS));
-    let sign_ins = crowd::enrol_roster(&cluster, "number,name,district\n2,Asha,mumbai\n".into()).await?;
+    let sign_ins = crowd::register(&cluster, crowd::EXAM, "number,name,district\n2,Asha,mumbai\n").await?;
     let sitting = crowd::open_sitting(&cluster, &exam, "60m").await?;
     crowd::wait_until_startable(&cluster, &sign_ins, sitting).await?;
     let mut client = crowd::client(crowd::addresses(&cluster, &sign_ins[0]), &sign_ins[0])?;

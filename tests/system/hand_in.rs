@@ -40,8 +40,8 @@ async fn what_was_handed_in_is_scored_whatever_is_saved_afterwards() -> anyhow::
         .start()
         .await?;
     let exam = Exam::made(7);
-    let sign_ins = crowd::enrol(&cluster, 2).await?;
-    let sitting = crowd::open_sitting(&cluster, &exam, "60m").await?;
+    let sign_ins = crowd::by_batch::enrol(&cluster, 2).await?;
+    let sitting = crowd::by_batch::open_sitting(&cluster, &exam, "60m").await?;
     crowd::wait_until_startable(&cluster, &sign_ins, sitting).await?;
     cluster.has_durability("mumbai", "district").await?;
     let urls = address_of(&cluster, "mumbai");

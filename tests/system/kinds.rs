@@ -37,13 +37,13 @@ async fn browser_answers_every_kind_with_the_keyboard_alone() -> anyhow::Result<
         .districts(&["pune", "nagpur", "nashik"])
         .start()
         .await?;
-    let sign_ins = crowd::enrol(&cluster, 2).await?;
+    let sign_ins = crowd::by_batch::enrol(&cluster, 2).await?;
     let file = cluster.file("kinds.json", in_two_languages()?)?;
     let imported = cluster
         .ctl(&["paper", "import", &file, "--title", "Every kind"])
         .await?;
     let paper = imported["paper"].as_str().context("a paper")?.to_owned();
-    let sitting = crowd::open_paper(&cluster, &paper, "60m").await?;
+    let sitting = crowd::by_batch::open_paper(&cluster, &paper, "60m").await?;
     crowd::wait_until_startable(&cluster, &sign_ins, sitting).await?;
     let at = |district: &str| {
         let found = sign_ins.iter().find(|one| one.district == district);

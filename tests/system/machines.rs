@@ -50,7 +50,7 @@ impl Season {
         });
         let roster = format!("number,name,roll,district,batch\n{}", lines.collect::<String>());
         Ok(Self {
-            sign_ins: crowd::enrol_roster(cluster, roster).await?,
+            sign_ins: crowd::by_batch::enrol_roster(cluster, roster).await?,
             paper: crowd::import_paper(cluster, "paper.csv", &exam.csv).await?,
             exam,
             moved: None,
@@ -75,10 +75,10 @@ impl Season {
 
     async fn sit(&self, cluster: &Cluster, batch: usize, after: &str) -> anyhow::Result<Sat> {
         let name = format!("exam {batch}");
-        let plan = crowd::Plan {
+        let plan = crowd::by_batch::Plan {
             title: after,
             batch: &name,
-            ..crowd::Plan::default()
+            ..crowd::by_batch::Plan::default()
         };
         // Coordinators that have just started name their last leader before it leads again. A command may then fail and still take effect.
         let sitting = until(&name, async || {

@@ -158,11 +158,7 @@ fn each_kind_of_fault_is_found() {
             "no flag --fast",
         ),
         ("README.md", "`parikshactl roster template`", "older way"),
-        (
-            "README.md",
-            "`parikshactl sitting create --batch A`",
-            "older way",
-        ),
+        ("README.md", "`parikshactl sitting create --batch A`", "older way"),
     ] {
         let found = with(path, text);
         assert!(

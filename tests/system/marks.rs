@@ -47,11 +47,11 @@ async fn opened(
     batch: &str,
 ) -> anyhow::Result<(String, SittingId)> {
     let paper = crowd::import_paper(cluster, name, file).await?;
-    let plan = crowd::Plan {
+    let plan = crowd::by_batch::Plan {
         title: batch,
         districts: "mumbai",
         batch,
-        ..crowd::Plan::default()
+        ..crowd::by_batch::Plan::default()
     };
     let sitting = plan.open(cluster, &paper).await?;
     Ok((paper, sitting))
@@ -116,7 +116,7 @@ async fn totals(cluster: &Cluster, sitting: SittingId) -> anyhow::Result<BTreeMa
 #[tokio::test(flavor = "multi_thread")]
 async fn what_is_right_gets_its_marks_and_a_corrected_key_means_the_boards_own_file() -> anyhow::Result<()> {
     let mut cluster = Cluster::builder().settings(&EVICT_EARLY).start().await?;
-    let sign_ins = crowd::enrol_roster(&cluster, ROSTER.to_owned()).await?;
+    let sign_ins = crowd::by_batch::enrol_roster(&cluster, ROSTER.to_owned()).await?;
     let (paper, written) = opened(&cluster, "written.csv", WRITTEN, "written").await?;
     let (river, qti) = opened(&cluster, "river.xml", QTI, "qti").await?;
     let text = |text: &str| Response::Text(text.to_owned());

@@ -58,8 +58,8 @@ async fn import(cluster: &Cluster, roster: &str) -> anyhow::Result<Value> {
 #[tokio::test(flavor = "multi_thread")]
 async fn needs_reach_the_invigilator_alone_and_stay_in_the_record() -> anyhow::Result<()> {
     let cluster = Cluster::builder().districts(&["mumbai", "pune"]).start().await?;
-    let sign_ins = crowd::enrol_roster(&cluster, ROSTER.into()).await?;
-    let sitting = crowd::open_sitting(&cluster, &Exam::made(3), "60m").await?;
+    let sign_ins = crowd::by_batch::enrol_roster(&cluster, ROSTER.into()).await?;
+    let sitting = crowd::by_batch::open_sitting(&cluster, &Exam::made(3), "60m").await?;
     crowd::wait_until_startable(&cluster, &sign_ins, sitting).await?;
     let mut clients = Vec::new();
     for sign_in in &sign_ins[..2] {

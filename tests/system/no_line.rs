@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use tests::{
     binary::pariksha,
     cluster::{Cluster, PATIENCE, eventually},
-    crowd::{self, Pace, Plan, SignIn},
+    crowd::{self, Pace, SignIn, by_batch::Plan},
     exam::Exam,
     oracle,
 };
@@ -238,7 +238,7 @@ async fn a_district_without_a_line_holds_a_whole_exam() -> anyhow::Result<()> {
             .ctl(&["node", "remove", &node.name, "--undelivered"])
             .await?;
     }
-    let mut sign_ins = crowd::enrol(&cluster, CANDIDATES).await?;
+    let mut sign_ins = crowd::by_batch::enrol(&cluster, CANDIDATES).await?;
     sign_ins.retain(|one| one.district == DISTRICT);
     let officers = Officers::add(&cluster).await?;
     let scene = Scene {

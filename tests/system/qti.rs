@@ -34,7 +34,7 @@ const LEFT_OUT: u32 = 12;
 #[tokio::test(flavor = "multi_thread")]
 async fn a_qti_package_is_sat_by_fifty_candidates_and_scored_as_its_rules_say() -> anyhow::Result<()> {
     let cluster = Cluster::start().await?;
-    let sign_ins = crowd::enrol(&cluster, CANDIDATES).await?;
+    let sign_ins = crowd::by_batch::enrol(&cluster, CANDIDATES).await?;
     let file = cluster.path("package.zip");
     std::fs::write(&file, package::zip()?)?;
     let imported = cluster
@@ -42,7 +42,7 @@ async fn a_qti_package_is_sat_by_fifty_candidates_and_scored_as_its_rules_say() 
         .await?;
     ensure!(imported["items"] == QUESTIONS.len(), "{imported}");
     let paper = imported["paper"].as_str().context("a paper")?.to_owned();
-    let sitting = crowd::open_paper(&cluster, &paper, "60m").await?;
+    let sitting = crowd::by_batch::open_paper(&cluster, &paper, "60m").await?;
     crowd::wait_until_startable(&cluster, &sign_ins, sitting).await?;
 
     let sat = sign_ins.iter().map(|sign_in| sit(&cluster, sign_in, sitting));

@@ -127,7 +127,7 @@ fn figures(what: &str, mut times: Vec<Duration>) -> anyhow::Result<()> {
 #[tokio::test(flavor = "multi_thread")]
 async fn two_officers_release_and_withdraw_within_two_seconds_everywhere() -> anyhow::Result<()> {
     let cluster = Cluster::whole().start().await?;
-    let sign_ins = crowd::enrol(&cluster, 1).await?;
+    let sign_ins = crowd::by_batch::enrol(&cluster, 1).await?;
     let officers = Officers::add(&cluster).await?;
     let mut papers = Vec::new();
     for number in 0..RUNS {
@@ -317,7 +317,7 @@ async fn a_scheduled_release_happens_once_at_its_time_though_the_leader_is_kille
         .districts(&["pune"])
         .start()
         .await?;
-    crowd::enrol(&cluster, 1).await?;
+    crowd::by_batch::enrol(&cluster, 1).await?;
     let officers = Officers::add(&cluster).await?;
     let (paper, _) = planned(&cluster, 0, &[]).await?;
     all_nodes(&cluster, "papers", 1).await?;

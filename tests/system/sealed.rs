@@ -307,7 +307,7 @@ async fn search_all_nodes(cluster: &Cluster, secrets: &Needles) -> anyhow::Resul
 async fn nothing_of_a_sealed_paper_is_at_a_node_before_its_release_and_no_answer_ever() -> anyhow::Result<()>
 {
     let cluster = Cluster::start().await?;
-    let sign_ins = crowd::enrol(&cluster, 1).await?;
+    let sign_ins = crowd::by_batch::enrol(&cluster, 1).await?;
     let key = sealed_and_shared(&cluster).await?;
     let texts = || Needles::of_text(MARKER).and(Needles::of_text(KEY_MARKER));
     let secrets = texts().and(Needles::of_key(&key));

@@ -120,12 +120,12 @@ async fn open_sitting(
     opens: &str,
 ) -> anyhow::Result<SittingId> {
     let paper = crowd::import_paper(cluster, "paper.csv", &exam.csv).await?;
-    let plan = crowd::Plan {
+    let plan = crowd::by_batch::Plan {
         title: "Season",
         opens,
         districts,
         batch: "morning",
-        ..crowd::Plan::default()
+        ..crowd::by_batch::Plan::default()
     };
     plan.open(cluster, &paper).await
 }
@@ -361,7 +361,7 @@ async fn no_roster_takes_an_exam_a_minute_or_an_answer_from_who_sits() -> anyhow
         district,
         ..entry(number)
     }));
-    let sign_ins = crowd::enrol_roster(&cluster, file(&entries, &COLUMNS)).await?;
+    let sign_ins = crowd::by_batch::enrol_roster(&cluster, file(&entries, &COLUMNS)).await?;
     let sitting = open_sitting(&cluster, &exam, "mumbai,pune", "now").await?;
     let next = open_sitting(&cluster, &exam, "mumbai,nagpur", "+4h").await?;
     let mumbai: BTreeMap<u32, &SignIn> = sign_ins

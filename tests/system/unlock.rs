@@ -202,7 +202,7 @@ async fn enough_officers_open_a_paper_at_a_node_without_the_centre() -> anyhow::
     let shares = deal(&cluster, &officers, "shares").await?;
     let others = deal(&cluster, &officers, "other-shares").await?;
     // Last: the feed comes in order, so a node that has the roster has the shares' check value.
-    let sign_ins = crowd::enrol(&cluster, 1).await?;
+    let sign_ins = crowd::by_batch::enrol(&cluster, 1).await?;
     let node = cluster.nodes_of("nashik").swap_remove(0);
     sealed_paper_is_at(&cluster, &node).await?;
 

@@ -6,13 +6,19 @@ use std::{
 };
 
 use anyhow::Context;
-use local::demo::relay::Line;
+use local::{
+    demo::relay::Line,
+    teacher::{Acknowledged, Given},
+};
+use protocol::ids::Sequence;
 use tests::{
     cluster::{Cluster, eventually},
     crowd::{self, Memories, Pace, Progress, SignIn},
     exam::Exam,
     oracle,
 };
+
+use crate::staff::refused;
 
 const PER_DISTRICT: usize = 60;
 const ITEMS: usize = 100;
@@ -126,5 +132,54 @@ async fn judge(
     println!("paper: {}", exam.source);
     println!("{counts}; {told} acknowledgements, {district} of them by two nodes");
     println!("{report}");
-    Ok(())
+    the_oracle_sees_faults(cluster, exam, memories, sitting).await
+}
+
+/// Makes the clients' memories differ from the closed exam, as they would if the centre had dropped or doubled an answer.
+async fn the_oracle_sees_faults(
+    cluster: &Cluster,
+    exam: &Exam,
+    memories: &Memories,
+    sitting: protocol::ids::SittingId,
+) -> anyhow::Result<()> {
+    let mut logs = oracle::central_logs(cluster).await?;
+    let (candidate, memory) = memories.first_key_value().context("somebody sat")?;
+    let [first, second, ..] = &memory.acknowledged[..] else {
+        anyhow::bail!("candidate {candidate} gave too few answers")
+    };
+
+    let mut shared_place = memories.clone();
+    let doubled = Acknowledged {
+        given: second.given.clone(),
+        ..first.clone()
+    };
+    shared_place
+        .get_mut(candidate)
+        .context("they sat")?
+        .acknowledged
+        .push(doubled);
+    assert_eq!(oracle::look_up(&shared_place, sitting, &logs).twice.len(), 1);
+
+    let log = logs.get_mut(&first.log).context("the centre has the log")?;
+    log.records.remove(&Sequence(first.sequence));
+    assert_eq!(oracle::look_up(memories, sitting, &logs).lost.len(), 1);
+
+    // The result has one right answer's marks more than these memories give.
+    let mut one_less = memories.clone();
+    let is_right = |given: &Given| given.response.as_ref() == Some(&exam.items[&given.item].right);
+    let standing = &mut one_less.get_mut(candidate).context("they sat")?.standing;
+    let right = standing
+        .values()
+        .find(|given| is_right(given))
+        .context("no answer is right")?
+        .item;
+    standing.remove(&right);
+    refused(
+        oracle::scores_are_right(cluster, exam, &one_less, sitting).await,
+        "right is",
+    )?;
+    refused(
+        oracle::merged_attempts_are_what_was_told(cluster, &one_less, sitting).await,
+        "differs",
+    )
 }

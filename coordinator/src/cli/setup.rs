@@ -57,11 +57,7 @@ pub(super) struct Setup {
     #[arg(long, value_name = "FILE", conflicts_with = "cluster")]
     cluster_key: Option<PathBuf>,
     /// For a further machine: an address of the main server, beside those in the invitation
-    #[arg(
-        long = "main-server",
-        value_name = "HOST:PORT",
-        conflicts_with = "cluster"
-    )]
+    #[arg(long = "main-server", value_name = "HOST:PORT", conflicts_with = "cluster")]
     centre: Vec<String>,
     #[command(flatten)]
     reached: Reached,

@@ -23,11 +23,7 @@ pub(super) struct Join {
     #[arg(long)]
     pub(super) token: String,
     /// An address of the main server; may be given several times.
-    #[arg(
-        long = "main-server",
-        value_name = "HOST:PORT",
-        required = true
-    )]
+    #[arg(long = "main-server", value_name = "HOST:PORT", required = true)]
     pub(super) coordinators: Vec<String>,
     /// The link's UDP address, which peers are told. For 0.0.0.0 (all of IPv4 and IPv6) they are told the address of
     /// --public-url if it is this machine's, else the one that reaches the main server.

@@ -56,9 +56,9 @@ impl District {
             .filter(wanted)
             .map(|(_, line)| line)
             .collect();
-        let sign_ins = crowd::enrol_roster(&cluster, lines.join("\n") + "\n").await?;
+        let sign_ins = crowd::by_batch::enrol_roster(&cluster, lines.join("\n") + "\n").await?;
         let exam = Exam::of_real_items(items)?;
-        let sitting = crowd::open_sitting(&cluster, &exam, "60m").await?;
+        let sitting = crowd::by_batch::open_sitting(&cluster, &exam, "60m").await?;
         let papers = cluster.ctl(&["paper", "list"]).await?;
         let paper = papers[0]["paper"].as_str().context("the paper has a name")?;
         let node = cluster

@@ -60,6 +60,7 @@ pub(super) async fn judge_by_content(
     .await?;
     let logs = oracle::central_logs(&campaign.cluster).await?;
     let (cluster, sitting) = (&campaign.cluster, campaign.sitting);
+    oracle::close(cluster, sitting).await?;
     let attempts = oracle::merged_attempts_are_what_was_told(cluster, memories, sitting).await?;
     let scores = oracle::scores_are_right(cluster, &campaign.exam, memories, sitting).await?;
     oracle::report_balances(cluster, sitting).await?;

@@ -62,9 +62,8 @@ async fn a_backlog_goes_through_every_slow_line_once() -> anyhow::Result<()> {
     let seed = seed("slow_lines");
     let rates = [("PARIKSHA_NODE_HTTP__RATES__SIGN_IN_PER_ADDRESS", "100000")];
     let cluster = Cluster::whole().settings(&rates).start().await?;
-    let sign_ins = crowd::enrol_roster(&cluster, roster()).await?;
-    let paper = crowd::import_paper(&cluster, "paper.csv", &paper()).await?;
-    let sitting = crowd::open_paper(&cluster, &paper, "120m").await?;
+    let sign_ins = crowd::register(&cluster, crowd::EXAM, &applicants()).await?;
+    let sitting = crowd::open_exam(&cluster, crowd::EXAM, &paper(), "120m").await?;
     crowd::wait_until_startable(&cluster, &sign_ins, sitting).await?;
     let before = oracle::all_is_delivered(&cluster).await?;
     cluster.wan("all", Line::Cut).await?;
@@ -122,7 +121,7 @@ async fn a_backlog_goes_through_every_slow_line_once() -> anyhow::Result<()> {
     Ok(())
 }
 
-fn roster() -> String {
+fn applicants() -> String {
     let districts = (1..).zip(LINES).flat_map(|(place, (district, _, short))| {
         let numbers = (place * 1_000..).take(if is_full_size() { 500 } else { short });
         numbers.map(move |number| format!("{number},Resident {number},R-{number},{district}\n"))

@@ -13,7 +13,7 @@ use tokio::time::Instant;
 use super::{is_full_size, offered_bytes, slow_down, traffic, until_status};
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_new_node_gets_roster_and_paper_over_a_slow_line() -> anyhow::Result<()> {
+async fn a_new_node_gets_candidates_and_paper_over_a_slow_line() -> anyhow::Result<()> {
     let (candidates, picture_bytes) = if is_full_size() {
         (12_000, 2_000_000)
     } else {
@@ -46,12 +46,18 @@ async fn a_new_node_gets_roster_and_paper_over_a_slow_line() -> anyhow::Result<(
     .await?;
     cluster.wan("pune", Line::Rate(64)).await?;
 
-    let mut roster = String::from("number,name,roll,district\n");
+    let mut list = String::from("number,name,roll,district\n");
     for number in 1..=candidates {
-        writeln!(roster, "{number},Resident {number},R-{number},nashik")?;
+        writeln!(list, "{number},Resident {number},R-{number},nashik")?;
     }
-    crowd::enrol_roster(&cluster, roster).await?;
-    crowd::open_paper(&cluster, &paper(&cluster, picture_bytes).await?, "60m").await?;
+    crowd::register(&cluster, crowd::EXAM, &list).await?;
+    crowd::open_paper(
+        &cluster,
+        crowd::EXAM,
+        &paper(&cluster, picture_bytes).await?,
+        "60m",
+    )
+    .await?;
     let has_paper = |status: &Value| status["feed"]["released"] == 1 && status["feed"]["blobs_missing"] == 0;
 
     slow_down(&cluster, "nashik", 16).await?;
@@ -63,7 +69,7 @@ async fn a_new_node_gets_roster_and_paper_over_a_slow_line() -> anyhow::Result<(
     cluster.start_again(&new.name).await?;
     let began = Instant::now();
     let has_all = |status: &Value| has_paper(status) && status["candidates"]["known"] == candidates;
-    until_status(&cluster, &new, "it has roster and paper", has_all).await?;
+    until_status(&cluster, &new, "it has candidates and paper", has_all).await?;
     let sent = offered_bytes(traffic(&cluster, "nashik").await?.to_home) - offered_bytes(before);
     println!(
         "{candidates} candidates and a picture of {picture_bytes} bytes at 64 kbit/s: {:.1?}, {sent} bytes sent",
@@ -103,7 +109,10 @@ async fn join(cluster: &Cluster, node: &NodePlan) -> anyhow::Result<()> {
         .ctl(&["node", "invite", "new", "--district", node.district])
         .await?;
     let mut flags = vec![
-        format!("--token={}", token["invitation"].as_str().context("a token is text")?),
+        format!(
+            "--token={}",
+            token["invitation"].as_str().context("a token is text")?
+        ),
         format!("--link-address={}", node.link),
         format!("--https-address={}", node.https),
         format!("--plain-address={}", node.plain),

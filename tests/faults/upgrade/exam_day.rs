@@ -210,8 +210,8 @@ async fn older_machines_wait(cluster: &Cluster, released: &Path) -> Result<()> {
 
 /// The new version writes a roster, a paper, a release and a hand-in, all of which the old version must read next.
 async fn hold_a_sitting_by_batch(cluster: &Cluster) -> Result<()> {
-    let (exam, sign_ins) = (Arc::new(Exam::made(3)), crowd::enrol(cluster, 1).await?);
-    let sitting = crowd::open_sitting(cluster, &exam, "60m").await?;
+    let (exam, sign_ins) = (Arc::new(Exam::made(3)), crowd::by_batch::enrol(cluster, 1).await?);
+    let sitting = crowd::by_batch::open_sitting(cluster, &exam, "60m").await?;
     crowd::wait_until_startable(cluster, &sign_ins, sitting).await?;
     crowd::sit_all(cluster, &sign_ins, sitting, &exam, &BRISK)
         .await

@@ -15,8 +15,9 @@ const RANGES: u32 = 220;
 const RANGE_PORTS: u16 = PORTS + 10;
 
 /// A range that no other test takes, also while its cluster is stopped for a restart.
-pub(crate) struct PortLease {
-    pub(crate) first: u16,
+pub struct PortLease {
+    /// The first port of the range.
+    pub first: u16,
     _lock: TcpListener,
 }
 
@@ -39,7 +40,7 @@ fn lease(first: u16) -> Option<PortLease> {
 }
 
 /// The ranges that no test has. Another program may still use one of their ports.
-pub(crate) fn leases() -> impl Iterator<Item = PortLease> {
+pub fn leases() -> impl Iterator<Item = PortLease> {
     (0..RANGES)
         .map(|step| FIRST + ((std::process::id() + step) % RANGES) as u16 * RANGE_PORTS)
         .filter(|first| *first != RELEASED)

@@ -70,7 +70,7 @@ fn topology_flags(topology: &Topology) -> Vec<String> {
         return Vec::new();
     }
     vec![
-        format!("--main-servers={}", topology.coordinators),
+        format!("--coordinators={}", topology.coordinators),
         format!("--districts={}", topology.districts.join(",")),
     ]
 }

@@ -1,6 +1,6 @@
 //! The centre's frames, read from a backup with the cluster key. Staff cannot read the answers of an exam that is not closed.
 
-use std::{collections::BTreeMap, fs, io::BufReader, path::Path, process::Stdio};
+use std::{collections::BTreeMap, fs, io::BufReader, path::Path};
 
 use ::cluster::keys::{backup_file, cluster_key::ClusterKey};
 use anyhow::{Result, bail};
@@ -22,12 +22,12 @@ pub(super) async fn frames(cluster: &Cluster) -> Result<BTreeMap<String, Vec<Fra
     let planned = cluster.plan.coordinators().into_iter().map(|one| one.data);
     let of_serve = cluster.plan.cluster_key().with_file_name("coordinator");
     for data in planned.chain([of_serve]).filter(|data| data.exists()) {
-        let made = tokio::process::Command::new(&cluster.program)
+        let made = cluster
+            .command()
             .args(["as-coordinator", "backup"])
             .arg(&file)
             .arg("--data")
             .arg(data)
-            .stdin(Stdio::null())
             .output()
             .await?;
         if made.status.success() {

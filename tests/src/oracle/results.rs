@@ -14,7 +14,35 @@ use protocol::{
 use rust_decimal::Decimal;
 use serde_json::Value;
 
-use crate::{cluster::Cluster, crowd::Memories, exam::Exam};
+use crate::{
+    cluster::{Cluster, until},
+    crowd::{self, Memories},
+    exam::Exam,
+};
+
+/// Returns the name of a sitting's exam, or `None` for a sitting by batch.
+async fn exam_of(cluster: &Cluster, sitting: SittingId) -> anyhow::Result<Option<String>> {
+    let listed = until("the centre lists the sittings", async || {
+        cluster.ctl(&["sitting", "list"]).await
+    })
+    .await?;
+    let row = listed
+        .as_array()
+        .into_iter()
+        .flatten()
+        .find(|row| row["id"] == sitting.0);
+    let row = row.with_context(|| format!("there is no sitting {sitting}"))?;
+    Ok(row["exam"].as_str().map(str::to_owned))
+}
+
+/// Closes a sitting's exam, unless it is closed already. Only then does the centre show answers and marks.
+pub async fn close(cluster: &Cluster, sitting: SittingId) -> anyhow::Result<()> {
+    match exam_of(cluster, sitting).await? {
+        // Coordinators that have just started refuse commands until one of them leads.
+        Some(exam) => cluster.ctl_with_retry(&["exam", "close", &exam]).await,
+        None => Ok(()),
+    }
+}
 
 /// Every merged attempt at the centre has exactly the responses that its client was told. Says how many were compared.
 /// An exam must be closed first.
@@ -98,30 +126,35 @@ pub async fn published(cluster: &Cluster, sitting: SittingId) -> anyhow::Result<
     Ok(file)
 }
 
-/// Every published score is the one that the test computes from the paper's own CSV and what clients were told. Says
-/// how many were compared.
+/// Returns each candidate's total as the exam's list of results has it, or as stored for a sitting by batch.
+pub async fn totals(cluster: &Cluster, sitting: SittingId) -> anyhow::Result<Vec<(CandidateId, String)>> {
+    let table = if let Some(exam) = exam_of(cluster, sitting).await? {
+        let file = cluster.path(format!("results-{}.csv", rand::random::<u64>()));
+        cluster
+            .ctl(&["exam", "results", &exam, "--out", &file.to_string_lossy()])
+            .await?;
+        std::fs::read_to_string(file)?
+    } else {
+        std::fs::read_to_string(published(cluster, sitting).await?)?.replacen("candidate", "number", 1)
+    };
+    crowd::column(&table, "total")
+}
+
+/// Every total is the one that the test computes from the paper's own CSV and what clients were told. Says how many
+/// were compared.
 pub async fn scores_are_right(
     cluster: &Cluster,
     exam: &Exam,
     memories: &Memories,
     sitting: SittingId,
 ) -> anyhow::Result<usize> {
-    let mut reader = csv::Reader::from_path(published(cluster, sitting).await?)?;
-    let headers = reader.headers()?.clone();
-    let column = |name: &str| {
-        let place = headers.iter().position(|header| header == name);
-        place.with_context(|| format!("no column {name} in {headers:?}"))
-    };
-    let (candidate, total) = (column("candidate")?, column("total")?);
     let mut scores = 0;
-    for row in reader.records() {
-        let row = row?;
-        let id: CandidateId = row[candidate].parse()?;
+    for (id, total) in totals(cluster, sitting).await? {
         let Some(memory) = memories.get(&id) else { continue };
         let right = exam.score(&memory.responses());
-        let published: Decimal = row[total]
+        let published: Decimal = total
             .parse()
-            .with_context(|| format!("candidate {id} has the score '{}'", &row[total]))?;
+            .with_context(|| format!("candidate {id} has the score '{total}'"))?;
         ensure!(
             published == right,
             "candidate {id}: published {published}, right is {right}"

@@ -141,9 +141,15 @@ pub async fn ctl(cluster: &Cluster, line: &str) -> Result<Value> {
 pub async fn register(cluster: &Cluster, exam: &str, title: &str, applicants: &str) -> Result<Vec<SignIn>> {
     cluster.ctl(&["exam", "create", exam, "--title", title]).await?;
     cluster.file("applicants.csv", applicants)?;
+    // Release 0.5.0 has the command only under this name.
+    let noun = if cluster.program == *crate::binary::pariksha() {
+        "candidate"
+    } else {
+        "roster"
+    };
     ctl(
         cluster,
-        &format!("candidate import @applicants.csv --exam {exam} --codes @{exam}-codes.csv"),
+        &format!("{noun} import @applicants.csv --exam {exam} --codes @{exam}-codes.csv"),
     )
     .await?;
     cluster.file("rules.toml", "pass = \"60%\"\nrounding = \"exact\"\n")?;
@@ -169,14 +175,7 @@ pub fn sign_ins(cluster: &Cluster, name: &str) -> Result<Vec<SignIn>> {
 
 /// Opens the exam's only sitting, and waits until these candidates can start it.
 pub async fn open(cluster: &Cluster, exam: &str, paper: &str, sign_ins: &[SignIn]) -> Result<SittingId> {
-    let times = "--opens now --closes +3h --duration 60m";
-    let made = ctl(
-        cluster,
-        &format!("sitting create --exam {exam} --paper {paper} --title Morning {times}"),
-    )
-    .await?;
-    let sitting = serde_json::from_value(made["id"].clone())?;
-    ctl(cluster, &format!("paper release {paper}")).await?;
+    let sitting = crowd::open_paper(cluster, exam, paper, "60m").await?;
     crowd::wait_until_startable(cluster, sign_ins, sitting).await?;
     Ok(sitting)
 }

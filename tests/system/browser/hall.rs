@@ -90,7 +90,7 @@ impl Hall {
         duration: &str,
     ) -> anyhow::Result<Self> {
         let cluster = Cluster::builder().districts(districts).start().await?;
-        let mut sign_ins = crowd::enrol(&cluster, CANDIDATES).await?;
+        let mut sign_ins = crowd::by_batch::enrol(&cluster, CANDIDATES).await?;
         sign_ins.retain(|one| district == "all" || one.district == district);
         let paper = cluster.file("paper.csv", paper()?)?;
         let imported = cluster

@@ -8,7 +8,7 @@ use protocol::ids::SittingId;
 use serde_json::{Value, json};
 use tests::{
     cluster::{Cluster, PATIENCE},
-    crowd::{self, Plan, SignIn},
+    crowd::{self, SignIn, by_batch::Plan},
 };
 
 use super::run;

@@ -7,7 +7,7 @@ use local::demo::relay::Line;
 use serde_json::{Value, json};
 use tests::{
     cluster::Cluster,
-    crowd::{self, Pace, Plan},
+    crowd::{self, Pace, by_batch::Plan},
     exam::Exam,
     oracle,
 };
@@ -29,7 +29,10 @@ async fn two_districts_without_power_start_late_and_everybody_gets_the_full_time
         .districts(&["mumbai", "pune", "nagpur"])
         .start()
         .await?;
-    let (exam, all) = (Arc::new(Exam::made(3)), crowd::enrol(&cluster, 4).await?);
+    let (exam, all) = (
+        Arc::new(Exam::made(3)),
+        crowd::by_batch::enrol(&cluster, 4).await?,
+    );
     let (dark, others): (Vec<_>, Vec<_>) = all
         .iter()
         .cloned()

@@ -7,7 +7,7 @@ use protocol::ids::SittingId;
 use serde_json::{Value, json};
 use tests::{
     cluster::Cluster,
-    crowd::{self, Plan, RETRY_LIMIT},
+    crowd::{self, RETRY_LIMIT, by_batch::Plan},
     exam::Exam,
     oracle,
 };
@@ -88,7 +88,7 @@ async fn every_node_has_the_deadline_that_the_preview_said() -> Result<()> {
 async fn plan(cluster: &Cluster) -> Result<Vec<Case>> {
     // All have extra time, which a late start must not give twice.
     let lines = (0..60).map(|n| format!("{},Candidate {n},{},b{},15\n", n + 1, DISTRICTS[n % 4], n / 4));
-    let sign_ins = crowd::enrol_roster(
+    let sign_ins = crowd::by_batch::enrol_roster(
         cluster,
         std::iter::once("number,name,district,batch,extra_minutes_per_hour\n".to_owned())
             .chain(lines)

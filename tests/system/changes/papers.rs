@@ -25,7 +25,7 @@ use crate::staff::{ops, refused, rows};
 async fn each_attempt_is_scored_by_the_paper_that_it_began_on() -> Result<()> {
     let districts = ["mumbai", "pune", "nagpur", "nashik"];
     let cluster = Cluster::builder().districts(&districts).start().await?;
-    let all = crowd::enrol(&cluster, 2).await?;
+    let all = crowd::by_batch::enrol(&cluster, 2).await?;
     let of = |district: &str| -> Vec<_> { all.iter().filter(|one| one.district == district).collect() };
     plan(&cluster).await?;
     crowd::wait_until_startable(&cluster, &all, SittingId(1)).await?;

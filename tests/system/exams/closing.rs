@@ -23,7 +23,7 @@ use tests::{
     oracle,
 };
 
-use super::{ctl, rows, sign_in};
+use super::ctl;
 use crate::{
     accounts, care,
     staff::{self, Person, both, refused, stderr},
@@ -62,7 +62,7 @@ struct Sat {
 type Officers<'a> = [Person<'a>; 2];
 
 /// By candidate, as the results have them.
-type Totals = BTreeMap<String, String>;
+type Totals = BTreeMap<CandidateId, String>;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_exam_is_closed_without_a_district_and_survives_a_restore() -> Result<()> {
@@ -131,7 +131,10 @@ async fn sit_in_time() -> Result<Sat> {
             .districts(&["nagpur", "pune"])
             .start()
             .await?;
-        let (exam, sign_ins) = (Arc::new(Exam::made(6)), register(&cluster).await?);
+        let (exam, sign_ins) = (
+            Arc::new(Exam::made(6)),
+            crowd::register(&cluster, "tet", APPLICANTS).await?,
+        );
         let paper = crowd::import_paper(&cluster, "paper.csv", &exam.csv).await?;
         ctl(&cluster, &format!("paper release {paper}")).await?;
         let closes = Timestamp::from_second(Timestamp::now().as_second() + seconds)?;
@@ -156,22 +159,6 @@ async fn sit_in_time() -> Result<Sat> {
         }
     }
     bail!("every sitting closed before its candidates had handed in")
-}
-
-async fn register(cluster: &Cluster) -> Result<Vec<SignIn>> {
-    cluster.file("applicants.csv", APPLICANTS)?;
-    ctl(cluster, "exam create tet --title TET").await?;
-    ctl(
-        cluster,
-        "candidate import @applicants.csv --exam tet --codes @codes.csv",
-    )
-    .await?;
-    let at_home = |row| {
-        let one = sign_in(row)?;
-        let district = if one.candidate.0 <= 2 { "nagpur" } else { "pune" }.into();
-        Ok(SignIn { district, ..one })
-    };
-    rows(cluster, "codes.csv")?.iter().map(at_home).collect()
 }
 
 /// Pune's line is cut before the first answer.
@@ -302,12 +289,7 @@ async fn until_signed(cluster: &Cluster, editions: usize) -> Result<()> {
 
 /// Scores the sitting again.
 async fn totals(cluster: &Cluster) -> Result<Totals> {
-    oracle::published(cluster, SITTING).await?;
-    let results = rows(cluster, "results.csv")?;
-    Ok(results
-        .iter()
-        .map(|row| (row["candidate"].clone(), row["total"].clone()))
-        .collect())
+    Ok(oracle::totals(cluster, SITTING).await?.into_iter().collect())
 }
 
 async fn only_the_node_without_a_line_reopens(cluster: &Cluster) -> Result<()> {

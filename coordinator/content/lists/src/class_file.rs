@@ -31,7 +31,14 @@ const EXTRA_TIME: [&str; 7] = [
 const MINUTES: [&str; 6] = ["m", "min", "mins", "minutes", "मिनिटे", "मिनट"];
 /// Parts of a header which say that the minutes are given for each hour of the test.
 const PER_HOUR: [&str; 8] = [
-    "per hour", "per_hour", "per-hour", "per hr", "an hour", "each hour", "/h", "प्रति",
+    "per hour",
+    "per_hour",
+    "per-hour",
+    "per hr",
+    "an hour",
+    "each hour",
+    "/h",
+    "प्रति",
 ];
 /// Parts of a header under which a bare number may mean hours.
 const HOURS: [&str; 4] = ["hour", "hrs", "तास", "घंट"];

@@ -6,8 +6,7 @@ use clap::Subcommand;
 use ops_api::{
     CoordinatorRow, MakeNodeToken, NodeRow, UpgradeState,
     machines::members::{
-        FinishUpgrade, GetUpgrade, ListCoordinators, ListNodes,
-        RemoveCoordinator, RemoveNode,
+        FinishUpgrade, GetUpgrade, ListCoordinators, ListNodes, RemoveCoordinator, RemoveNode,
     },
 };
 use protocol::ids::CoordinatorId;
@@ -324,5 +323,3 @@ pub(crate) fn coordinators(rows: &[CoordinatorRow]) -> String {
         }),
     )
 }
-
-/// Prints only the token on stdout, so that it can be piped. The details go to stderr.

@@ -33,7 +33,11 @@ use papers::plural::counted;
 use protocol::{ids::SittingId, limits::ROSTER_PAGE_MAX, wording::and_more};
 
 pub(crate) use self::arguments::{ListCommand, RosterCommand};
-use self::{applicants::{ExamFlags, List}, arguments::Import, past::Stage};
+use self::{
+    applicants::{ExamFlags, List},
+    arguments::Import,
+    past::Stage,
+};
 use super::{import_flags::ColumnFlags, sittings};
 use crate::{client::Client, failure::Failure, files, output::Output, table_file, times};
 
@@ -89,7 +93,10 @@ pub(crate) async fn run(command: RosterCommand, client: &Client, output: &Output
     match command {
         RosterCommand::Template => output.data(format!("{}\n", template::ROSTER).as_bytes()),
         RosterCommand::Preview { file, columns } => preview(&file, &columns, client, output).await,
-        RosterCommand::Import { flags, correct_results } => import_roster(*flags, correct_results, client, output).await,
+        RosterCommand::Import {
+            flags,
+            correct_results,
+        } => import_roster(*flags, correct_results, client, output).await,
     }
 }
 
@@ -104,7 +111,12 @@ pub(crate) async fn run_on_list(
     }
 }
 
-async fn import_applicants(flags: Import, exams: ExamFlags, client: &Client, output: &Output) -> Result<(), Failure> {
+async fn import_applicants(
+    flags: Import,
+    exams: ExamFlags,
+    client: &Client,
+    output: &Output,
+) -> Result<(), Failure> {
     let has_only_names = exams.names;
     let list = List::new(flags.file, &flags.columns, exams);
     if has_only_names {
@@ -134,7 +146,12 @@ async fn import_applicants(flags: Import, exams: ExamFlags, client: &Client, out
     checked.import(flags.codes.as_deref(), client, output).await
 }
 
-async fn import_roster(flags: Import, correct_results: Vec<SittingId>, client: &Client, output: &Output) -> Result<(), Failure> {
+async fn import_roster(
+    flags: Import,
+    correct_results: Vec<SittingId>,
+    client: &Client,
+    output: &Output,
+) -> Result<(), Failure> {
     let Import {
         file,
         columns,

@@ -23,7 +23,12 @@ pub(crate) enum RosterCommand {
         #[command(flatten)]
         flags: Box<Import>,
         /// The file corrects the names of people who sat these sittings: their results take the names and roll numbers that it changes
-        #[arg(long, value_name = "SITTINGS", value_delimiter = ',', conflicts_with = "replace_codes")]
+        #[arg(
+            long,
+            value_name = "SITTINGS",
+            value_delimiter = ',',
+            conflicts_with = "replace_codes"
+        )]
         correct_results: Vec<SittingId>,
     },
     /// Shows what an import of the file would change, and its errors; changes nothing

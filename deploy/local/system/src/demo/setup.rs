@@ -253,7 +253,10 @@ async fn join_node(system: &mut System, node: &NodePlan) -> anyhow::Result<()> {
     let name = free_name(&system.ask(&["node", "list"]).await?, &node.name);
     let invite = ["node", "invite", &name, "--district", node.district];
     let invited = if node.line == VENUE.line {
-        system.ask(&[&invite[..], &["--venue", VENUE.name]].concat()).await?[0].take()
+        system
+            .ask(&[&invite[..], &["--venue", VENUE.name]].concat())
+            .await?[0]
+            .take()
     } else {
         system.ask(&invite).await?
     };

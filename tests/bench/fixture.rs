@@ -72,9 +72,9 @@ impl Fixture {
     /// Makes one with so many candidates.
     pub(crate) async fn with_candidates(count: u32) -> Result<Self> {
         let cluster = Cluster::whole().start().await?;
-        let sign_ins = crowd::by_batch::enrol_roster(&cluster, roster(count)).await?;
+        let sign_ins = crowd::register(&cluster, crowd::EXAM, &applicants(count)).await?;
         let exam = Exam::made(ITEMS);
-        let sitting = crowd::by_batch::open_sitting(&cluster, &exam, "170m").await?;
+        let sitting = crowd::open_sitting(&cluster, &exam, "170m").await?;
         let nodes = cluster.nodes_of(DISTRICT);
         let node = nodes.into_iter().next().context("the district has a node")?;
         let last = sign_ins.last().context("there are candidates")?;
@@ -222,12 +222,12 @@ impl Fixture {
     }
 }
 
-/// A roster of one district.
-fn roster(count: u32) -> String {
-    let mut roster = String::from("number,name,roll,district,batch,extra_minutes_per_hour\n");
+/// Returns a list of applicants in one district.
+fn applicants(count: u32) -> String {
+    let mut list = String::from("number,name,roll,district\n");
     for number in NUMBER_FIRST..NUMBER_FIRST + count {
         // Writing to a string cannot fail.
-        let _ = writeln!(roster, "{number},Candidate {number},R-{number},{DISTRICT},,0");
+        let _ = writeln!(list, "{number},Candidate {number},R-{number},{DISTRICT}");
     }
-    roster
+    list
 }

@@ -4,9 +4,7 @@ import { readFileSync, readdirSync } from "node:fs";
 
 const commandsOf = (page) =>
   [...readFileSync(`docs/operating/${page}`, "utf8").matchAll(/```sh\n(.*?)\n```/gsu)].flatMap(([, block]) => block.split("\n"));
-// The test without a line uses a sitting by batch, so it takes `paper shares` from the page of older ways.
-const pages = [...readdirSync("docs/operating"), "../reference/older-ways.md"];
-const commands = new Set(pages.flatMap(commandsOf));
+const commands = new Set(readdirSync("docs/operating").flatMap(commandsOf));
 const untyped = new Set(commands);
 
 /** The guide's command that is, or begins with, these words; with what its reader would put in the place of the examples. */

@@ -96,6 +96,19 @@ export async function bundlesAndTheDashboard() {
   }
 }
 
+/** Deals a paper's key to two new accounts, and returns the words of their shares. */
+async function dealShares(paper) {
+  const holders = ["chitra", "dev"];
+  for (const name of holders) {
+    await board.ctl(`account add ${name} --roles viewer`);
+    const { code } = await board.ctl(`account invitation ${name}`);
+    await desk().do(`printf '%s\\n' '${code}' 'four unrelated words here' | ${board.program} --token-file ${name}.token account activate ${name}`);
+  }
+  await board.ctl(`paper deal ${paper} --to ${holders.join(",")} --need 2`);
+  for (const name of holders) await board.ctl(`--token-file ${name}.token paper fetch-share ${paper} --out shares`);
+  return [1, 2].map((number) => desk().read(`shares/paper-${paper}-share-${number}.txt`).toString().split("\n\n")[1]);
+}
+
 /** The last section of exam-week.md. */
 export async function anExamWithoutALine() {
   const nodes = [machines["mumbai-1"], machines["mumbai-2"]];
@@ -103,10 +116,9 @@ export async function anExamWithoutALine() {
   try {
     await board.beginExam(async (paper) => {
       await desk().follow("sudo parikshactl district bundle", { pune: "mumbai" });
-      await desk().follow("sudo parikshactl paper shares", { "1v1": paper });
+      const words = await dealShares(paper);
       nodes[0].write("mumbai.bundle", desk().read("mumbai.bundle"));
       assert.match(await nodes[0].follow("sudo pariksha-node feed import", { pune: "mumbai" }), /^Imported\.\nmumbai-2 has it too/mu);
-      const words = [1, 3, 5].map((number) => desk().read(`shares/paper-${paper}-share-${number}.txt`).toString().split("\n\n")[1]);
       for (const machine of nodes) await machine.follow("sudo pariksha-node paper unlock", { "1v1": paper }, `${words.join("\n\n")}\n\n\n`);
     });
     await board.answer(2);

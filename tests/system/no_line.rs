@@ -240,6 +240,7 @@ async fn a_district_without_a_line_holds_a_whole_exam() -> anyhow::Result<()> {
     }
     let mut sign_ins = crowd::by_batch::enrol(&cluster, CANDIDATES).await?;
     sign_ins.retain(|one| one.district == DISTRICT);
+    crate::staff::add_holders(&cluster).await?;
     let officers = Officers::add(&cluster).await?;
     let scene = Scene {
         cluster,

@@ -246,7 +246,7 @@ fn marked_paper() -> anyhow::Result<String> {
     Ok(csv)
 }
 
-/// Publishes the marked paper with a sitting that is open; gives its key, made of the shares of all its officers.
+/// Publishes the marked paper with a sitting that is open; gives its key, made of the shares of two holders.
 async fn sealed_and_shared(cluster: &Cluster) -> anyhow::Result<[u8; 32]> {
     let paper = cluster.file("marked.csv", marked_paper()?)?;
     let imported = cluster
@@ -270,21 +270,8 @@ async fn sealed_and_shared(cluster: &Cluster) -> anyhow::Result<[u8; 32]> {
         "all",
     ];
     cluster.ctl(&words).await?;
-    let out = cluster.path("shares");
-    let words = [
-        "paper",
-        "shares",
-        "1v1",
-        "--officers",
-        "2",
-        "--need",
-        "2",
-        "--out",
-    ];
-    cluster
-        .ctl(&[&words[..], &[&out.to_string_lossy()]].concat())
-        .await?;
-    let shares = [1, 2].map(|n| share_of(&out.join(format!("paper-1v1-share-{n}.txt"))));
+    let files = crate::staff::deal_shares(cluster, "1v1").await?;
+    let shares = [0, 1].map(|holder| share_of(Path::new(&files[holder])));
     let [first, second] = shares;
     Ok(key_of(&[first?, second?]))
 }

@@ -100,6 +100,47 @@ pub(crate) async fn both([first, second]: &[Person<'_>; 2], command: &str) -> an
     Ok(())
 }
 
+/// The accounts that [`add_holders`] makes.
+pub(crate) const HOLDERS: [&str; 3] = ["chitra", "dev", "esha"];
+
+/// Makes accounts that can hold the shares of a key, and signs them in. There must be no officers yet.
+pub(crate) async fn add_holders(cluster: &Cluster) -> anyhow::Result<()> {
+    for name in HOLDERS {
+        ops(cluster, &format!("account add {name} --roles viewer")).await?;
+        let invitation = ops(cluster, &format!("account invitation {name}")).await?;
+        let code = invitation["code"].as_str().context("there is no invitation")?;
+        Person::new(cluster, name).activate(code).await?;
+    }
+    Ok(())
+}
+
+/// Has each holder fetch their share of a paper's key into a folder of the cluster, and returns the files.
+pub(crate) async fn fetch_shares(
+    cluster: &Cluster,
+    paper: &str,
+    folder: &str,
+) -> anyhow::Result<Vec<String>> {
+    let (out, mut files) = (cluster.path(folder).display().to_string(), Vec::new());
+    for name in HOLDERS {
+        let fetch = format!("paper fetch-share {paper} --out {out}");
+        let number = &Person::new(cluster, name).ctl(&fetch).await?["share"];
+        files.push(format!("{out}/paper-{paper}-share-{number}.txt"));
+    }
+    Ok(files)
+}
+
+/// Deals a paper's key to three new holders, of whom two are needed, where there are no officers. The shares are in
+/// the cluster's folder `shares`.
+pub(crate) async fn deal_shares(cluster: &Cluster, paper: &str) -> anyhow::Result<Vec<String>> {
+    add_holders(cluster).await?;
+    ops(
+        cluster,
+        &format!("paper deal {paper} --to {} --need 2", HOLDERS.join(",")),
+    )
+    .await?;
+    fetch_shares(cluster, paper, "shares").await
+}
+
 /// Runs a command of words without blanks with the operators' token.
 pub(crate) async fn ops(cluster: &Cluster, command: &str) -> anyhow::Result<Value> {
     cluster.ctl(&command.split(' ').collect::<Vec<_>>()).await

@@ -11,7 +11,7 @@ use tests::{
     exam::Exam,
 };
 
-use crate::release::Officers;
+use crate::{release::Officers, staff};
 
 pub(crate) async fn unlock(node: &NodePlan, shares: &[String]) -> anyhow::Result<Output> {
     let mut command = tokio::process::Command::new(pariksha());
@@ -62,22 +62,14 @@ pub(crate) async fn deal(
     officers: &Officers,
     folder: &str,
 ) -> anyhow::Result<Vec<String>> {
-    let out = cluster.path(folder).to_string_lossy().into_owned();
-    let words = [
-        "paper",
-        "shares",
-        "1v1",
-        "--officers",
-        "3",
-        "--need",
-        "2",
-        "--out",
-        &out,
-    ];
-    officers.both(cluster, &words).await?;
-    Ok((1..=3)
-        .map(|n| format!("{out}/paper-1v1-share-{n}.txt"))
-        .collect())
+    let holders = staff::HOLDERS.join(",");
+    officers
+        .both(
+            cluster,
+            &["paper", "deal", "1v1", "--to", &holders, "--need", "2"],
+        )
+        .await?;
+    staff::fetch_shares(cluster, "1v1", folder).await
 }
 
 /// Everything that an unlocking needs is at the node.
@@ -197,6 +189,7 @@ async fn centre_learns_who_opened_it(cluster: &Cluster) -> anyhow::Result<()> {
 #[tokio::test(flavor = "multi_thread")]
 async fn enough_officers_open_a_paper_at_a_node_without_the_centre() -> anyhow::Result<()> {
     let cluster = Cluster::builder().districts(&["nashik"]).start().await?;
+    staff::add_holders(&cluster).await?;
     let officers = Officers::add(&cluster).await?;
     planned(&cluster).await?;
     let shares = deal(&cluster, &officers, "shares").await?;

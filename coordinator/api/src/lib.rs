@@ -82,9 +82,7 @@ pub use parameter::{BadRequest, Parameter, Parameters};
 pub use permission::Permission;
 pub use prepare::concerned::{Concerned, OnExam};
 pub use prepare::electives::{NamedCandidates, OtherMaximum};
-pub use prepare::release::{
-    AddOfficer, Decided, MakeShares, OfficerRow, ScheduleRequest, ShareRow, SharesMade, WithdrawRequest,
-};
+pub use prepare::release::{AddOfficer, Decided, OfficerRow, ScheduleRequest, ShareRow, WithdrawRequest};
 pub use prepare::{
     papers::{PaperCompared, PaperImported, PaperRow},
     sittings::{CreateSitting, PlanWarning, PlannedSitting, SittingRow},

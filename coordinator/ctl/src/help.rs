@@ -62,7 +62,7 @@ const FOOTER: &str = "\
 For scripts: --json, --version, and `parikshactl help exit-codes`.";
 
 /// The superseded commands, each with its replacement. They are hidden from the help's lists, but still work.
-const OLDER_WAYS: [(&str, &str); 18] = [
+const OLDER_WAYS: [(&str, &str); 17] = [
     ("roster", "candidate"),
     ("roster import", "candidate import"),
     ("roster preview", "candidate import --dry-run"),
@@ -79,7 +79,6 @@ const OLDER_WAYS: [(&str, &str); 18] = [
     ("officer add", "account add"),
     ("officer remove", "account remove"),
     ("officer list", "account list"),
-    ("paper shares", "paper deal"),
     ("exam adopt", "sitting create --exam"),
 ];
 

@@ -40,6 +40,7 @@ impl Service {
     }
 
     async fn forecast(&self, caller: &Caller, command: &Command) -> Result<Forecast, ServiceError> {
+        self.centre.read(|state| state.refuse_retired(command))?;
         let known = command.clone().at_level(self.centre.read(State::level));
         let stamped = Stamped {
             at: self.now(),

@@ -11,3 +11,4 @@ pub(crate) mod needs;
 pub(crate) mod pack;
 pub(crate) mod refold;
 pub(crate) mod restore;
+pub(crate) mod retired;

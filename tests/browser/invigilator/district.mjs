@@ -89,9 +89,9 @@ export async function prepare() {
     ctl("sitting", "create", "--paper", "7v1", "--title", "Teachers' test", "--opens", opens, "--closes", closes, "--duration", duration, "--districts", "mumbai", "--batch", batch);
   await plan("tet", "now", "+3h", "2h");
   await plan("short", "now", "+3h", "5s");
-  for (const officer of ["controller", "secretary"]) {
-    await local("ctl", "--token-file", path(`${officer}.token`), "paper", "shares", "7v1", "--officers", 2, "--need", 2, "--out", path("shares"));
-  }
+  const holders = ["controller", "secretary"];
+  await both("paper", "deal", "7v1", "--to", holders.join(","), "--need", 2);
+  for (const holder of holders) await ctl("--token-file", path(`${holder}.token`), "paper", "fetch-share", "7v1", "--out", path("shares"));
   // Last: the feed comes in order, so a node that has this sitting has the shares' check value.
   await plan("tet", "+72h", "+75h", "2h");
   await eventually(async () => {

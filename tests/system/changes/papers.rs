@@ -19,7 +19,7 @@ use tests::{
 };
 
 use super::{lobby, signed_in, telephone, until, until_prepared};
-use crate::staff::{ops, refused, rows};
+use crate::staff::{deal_shares, ops, refused, rows};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn each_attempt_is_scored_by_the_paper_that_it_began_on() -> Result<()> {
@@ -104,14 +104,7 @@ async fn plan(cluster: &Cluster) -> Result<()> {
         crowd::import_paper(cluster, &format!("{key}.csv"), &csv).await?;
     }
     ops(cluster, "sitting create --paper 1v1 --reserve 2v1 --title TET --opens now --closes +1h --duration 30m --districts all").await?;
-    ops(
-        cluster,
-        &format!(
-            "paper shares 2v1 --officers 2 --need 2 --out {}",
-            cluster.path("shares").display()
-        ),
-    )
-    .await?;
+    deal_shares(cluster, "2v1").await?;
     ops(cluster, "paper release 1v1").await?;
     Ok(())
 }

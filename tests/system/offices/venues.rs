@@ -25,7 +25,7 @@ use tests::{
 
 use self::school::School;
 use super::lab::Lab;
-use crate::staff::{ops, rows};
+use crate::staff::{deal_shares, ops, rows};
 
 const SITTING: SittingId = SittingId(1);
 const QUESTIONS: u16 = 6;
@@ -114,14 +114,7 @@ impl Scene {
             &format!("sitting create --exam tet --paper 1v1 --title TET --opens {opens} --closes +2h --duration 60m"),
         )
         .await?;
-        ops(
-            &cluster,
-            &format!(
-                "paper shares 1v1 --officers 2 --need 2 --out {}",
-                cluster.path("shares").display()
-            ),
-        )
-        .await?;
+        deal_shares(&cluster, "1v1").await?;
         let context: Value = serde_json::from_slice(&std::fs::read(cluster.plan.ops_context())?)?;
         let http = crowd::patient_http(context["ca"].as_str().context("a CA")?)?;
         Ok(Self {

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 pub use self::preview::ActPreview;
 use crate::{
-    ActKind, Decided, KeyChange, KeyEffect, KeyPreview, OutstandingSite, SharesMade,
+    ActKind, Decided, KeyChange, KeyEffect, KeyPreview, OutstandingSite,
     close::closings::{ClosingPreview, Confirmation, ExceptionPreview},
     exam_day::amendments::AmendmentPreview,
     operation::operations,
@@ -25,14 +25,13 @@ operations! {
     Get "/api/v1/approvals/{request}", Records [Shows("preview of a request")],
     GetRequest { request: String } => PendingRequest;
 
-    /// Approves another officer's request, and carries it out. `shares` is empty unless the request splits a key into
-    /// shares.
+    /// Approves another officer's request, and carries it out.
     Post "/api/v1/approvals/{request}/approve", Officers,
     ApproveRequest {
         request: String,
         /// For a release, `changes` in the preview that the officer has read. Refused if there were more since.
         changes_seen: Option<u32>,
-    } => SharesMade;
+    } => RequestApproved;
 
     /// Approves a request that needs a fresh code from the officer's app.
     Post "/api/v1/approvals/{request}/confirm", Officers,
@@ -40,11 +39,19 @@ operations! {
         request: String,
         /// The same as in `ApproveRequest`.
         changes_seen: Option<u32>,
-    } with Confirmation => SharesMade;
+    } with Confirmation => RequestApproved;
 
     /// Rejects a request, which any one officer may do.
     Post "/api/v1/approvals/{request}/reject", Officers,
     RejectRequest { request: String } with Reason => Decided;
+}
+
+/// The reply to the approval of a request.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct RequestApproved {
+    /// The outcome of the approval.
+    pub decided: Decided,
 }
 
 /// The reason for an action.
@@ -87,8 +94,6 @@ pub struct PendingRequest {
     pub release_at: Option<i64>,
     /// The reason given for the request. Candidates see the reason for a withdrawal or for a change to a sitting.
     pub reason: Option<String>,
-    /// For splitting a key, the number of shares that are needed to open the paper.
-    pub shares_needed: Option<u8>,
     /// For a change to a sitting or a resit, the effect that it would have now.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub preview: Option<Box<AmendmentPreview>>,

@@ -3,8 +3,8 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    AddOfficer, Decided, Document, InputError, KeyCorrected, KeyPreview, MakeShares, OfficerRow,
-    ScheduleRequest, SharesMade, Upload, WithdrawRequest, operation::operations,
+    AddOfficer, Decided, Document, InputError, KeyCorrected, KeyPreview, OfficerRow, ScheduleRequest, Upload,
+    WithdrawRequest, operation::operations,
 };
 
 operations! {
@@ -110,11 +110,6 @@ operations! {
     /// Withdraws a paper. Nobody can begin it any more.
     Post "/api/v1/papers/{paper}/withdraw", Officers,
     WithdrawPaper { paper: String } with WithdrawRequest => Decided;
-
-    /// Splits a paper's key into shares for officers. The shares are in this response and nowhere else. Where there are officers, it is
-    /// refused for a paper of an exam.
-    Post "/api/v1/papers/{paper}/shares", Officers,
-    DealShares { paper: String } with MakeShares => SharesMade;
 
     /// Lists the officers, without tokens.
     Get "/api/v1/officers", Monitor,

@@ -44,17 +44,6 @@ pub struct WithdrawRequest {
     pub reason: String,
 }
 
-/// A request to split a paper's key into shares.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-#[serde(deny_unknown_fields)]
-pub struct MakeShares {
-    /// The number of officers, each of whom gets one share.
-    pub officers: u8,
-    /// The number of shares that are needed to open the paper.
-    pub need: u8,
-}
-
 /// One officer's share of a paper's key. It is secret.
 #[derive(Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
@@ -69,17 +58,6 @@ impl std::fmt::Debug for ShareRow {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "ShareRow({}, words not shown)", self.number)
     }
-}
-
-/// The outcome of an approval, with the key shares that it created. There are none while the act waits for a second
-/// officer.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-pub struct SharesMade {
-    /// The outcome of the approval.
-    pub decided: Decided,
-    /// One share for each officer.
-    pub shares: Vec<ShareRow>,
 }
 
 /// An officer to be added.

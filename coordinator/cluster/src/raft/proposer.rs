@@ -97,6 +97,11 @@ impl Centre {
         by: &str,
         commands: Vec<Command>,
     ) -> Result<Vec<Result<Outcome, Rejection>>, ProposeError> {
+        self.read(|state| {
+            commands
+                .iter()
+                .try_for_each(|command| state.refuse_retired(command))
+        })?;
         let level = self.read(State::level);
         let known = commands.into_iter().map(|command| {
             let name = command.spec().name;

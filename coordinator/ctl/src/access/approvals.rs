@@ -23,7 +23,7 @@ use crate::{
     failure::Failure,
     output::{Output, table},
     prepare::{
-        release::{OfficerToken, share_files, summary},
+        release::{OfficerToken, summary},
         sittings,
     },
     publish::publications,
@@ -166,14 +166,14 @@ async fn approve(
             approver.approve(approval).await
         }
     };
-    let made = match (&preview, pending.paper.as_ref().zip(pending.shares_needed)) {
-        (Some(preview @ (ActPreview::Closing(_) | ActPreview::Exception(_))), _) => {
+    let made = match &preview {
+        Some(preview @ (ActPreview::Closing(_) | ActPreview::Exception(_))) => {
             closings::check_folder(out)?;
             review()?;
             let approval = async { Ok(send().await?.decided) };
             return closings::sign(exam, (approval, preview), out, client, output).await;
         }
-        (Some(ActPreview::Publication(preview)), _) => {
+        Some(ActPreview::Publication(preview)) => {
             out.map(publications::folder::check_unused).transpose()?;
             review()?;
             return publications::finish(
@@ -185,17 +185,7 @@ async fn approve(
             )
             .await;
         }
-        (_, Some((paper, need))) => {
-            let out = out.ok_or_else(|| {
-                Failure::Usage("this request deals shares: say with --out DIR where to write them".into())
-            })?;
-            share_files::prepare(out, paper)?;
-            review()?;
-            let made = send().await?;
-            share_files::write(out, paper, need, &made.shares, output)?;
-            made
-        }
-        (_, None) => {
+        _ => {
             review()?;
             send().await?
         }

@@ -1,19 +1,19 @@
-//! `parikshactl paper release|schedule|unschedule|withdraw|deal|fetch-share|holders|shares` and `parikshactl officer`:
+//! `parikshactl paper release|schedule|unschedule|withdraw|deal|fetch-share|holders` and `parikshactl officer`:
 //! the commands for releasing papers, and for the officers who approve that.
 
 pub(crate) mod preview;
-pub(crate) mod share_files;
+mod share_files;
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use clap::Subcommand;
 use ops_api::{
-    AddOfficer, Decided, MakeShares, OfficerRow, Operation, ScheduleRequest, WithdrawRequest,
+    AddOfficer, Decided, OfficerRow, Operation, ScheduleRequest, WithdrawRequest,
     access::approvals::ListRequests,
     prepare::{
         papers::{
-            AppointOfficer, DealShares, ListOfficers, ReleasePaper, RemoveOfficer, ScheduleRelease,
-            UnscheduleRelease, WithdrawPaper,
+            AppointOfficer, ListOfficers, ReleasePaper, RemoveOfficer, ScheduleRelease, UnscheduleRelease,
+            WithdrawPaper,
         },
         shares::{DealToAccounts, DealingRow, FetchShare, HolderRow, ListDealings, NewDealing},
         shifts::ReleaseWay,
@@ -126,26 +126,6 @@ pub(crate) enum ReleaseCommand {
     },
     /// Lists who holds shares, and who has fetched theirs
     Holders,
-    /// Deals a paper's key and gives all shares to the second officer; for papers outside exams
-    ///
-    /// Writes one text file and one QR code for each officer (mode 0600). They are made once and kept nowhere: print
-    /// them, hand them over in sealed envelopes, and delete the files. Dealing again makes other shares; earlier ones
-    /// stay valid among themselves.
-    Shares {
-        /// The paper's version, e.g. 1v1
-        paper: String,
-        /// For how many officers
-        #[arg(long)]
-        officers: u8,
-        /// How many of them are needed
-        #[arg(long)]
-        need: u8,
-        /// The directory to write to; made if it is not there
-        #[arg(long, value_name = "DIR")]
-        out: PathBuf,
-        #[command(flatten)]
-        officer: OfficerToken,
-    },
 }
 
 #[derive(Debug, Subcommand)]
@@ -250,46 +230,7 @@ pub(crate) async fn run(command: ReleaseCommand, client: &Client, output: &Outpu
             share_files::write_own(&out, &client.call(FetchShare { paper }).await?, output)
         }
         ReleaseCommand::Holders => output.show(&client.call(ListDealings {}).await?, |rows| holders(rows)),
-        ReleaseCommand::Shares {
-            paper,
-            officers,
-            need,
-            out,
-            officer,
-        } => {
-            deal_openly(
-                paper,
-                MakeShares { officers, need },
-                &out,
-                &officer.on(client)?,
-                output,
-            )
-            .await
-        }
     }
-}
-
-async fn deal_openly(
-    paper: String,
-    body: MakeShares,
-    out: &Path,
-    client: &Client,
-    output: &Output,
-) -> Result<(), Failure> {
-    let (preview, need) = (
-        preview::review(&paper, BY_SHARES, client, output).await?,
-        body.need,
-    );
-    share_files::prepare(out, &paper)?;
-    let made = client
-        .call(DealShares {
-            paper: paper.clone(),
-            body,
-        })
-        .await?;
-    share_files::write(out, &paper, need, &made.shares, output)?;
-    let decided = made.decided;
-    output.show(&Approved { decided, preview }, |one| summary(&one.decided))
 }
 
 /// Like [`decide`], after the preview of the paper's sittings.

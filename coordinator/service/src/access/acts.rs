@@ -44,9 +44,7 @@ impl Declare for Act {
                 .with(|request| request.release_at = Some(at.0)),
             Self::Unschedule(paper) => about_paper(ActKind::Unschedule, state, *paper),
             Self::Withdraw { paper, .. } => about_paper(ActKind::Withdrawal, state, *paper),
-            Self::Deal(paper) => about_paper(ActKind::Shares, state, *paper),
-            Self::DealShares { paper, need, .. } => about_release(state, service, *paper, Way::Shares)
-                .with(|request| request.shares_needed = Some(*need)),
+            Self::Deal(paper) | Self::DealShares { paper, .. } => about_paper(ActKind::Shares, state, *paper),
             Self::AddOfficer { .. } | Self::AppointOfficer { .. } => Declaration::new(ActKind::Access, None)
                 .with(|request| request.what = format!("adding {self}")),
             Self::RemoveOfficer { .. } | Self::DismissOfficer { .. } => {

@@ -5,11 +5,8 @@ pub(crate) mod countersign;
 mod declaration;
 pub(crate) mod requests;
 
-use cluster::keys::paper_key::{make_check, paper_key};
-use ops_api::{
-    Decided, ShareRow, SharesMade, access::approvals::RejectRequest, close::closings::Confirmation,
-};
-use protocol::{ids::PaperRef, shares};
+use cluster::keys::paper_key::paper_key;
+use ops_api::{Decided, access::approvals::RejectRequest, close::closings::Confirmation};
 use state::{AccessChange, Act, ApprovalRow, Command, Decision, Outcome, Rejection, shifts::ShiftCommand};
 
 pub(crate) use self::declaration::{Declaration, Declare};
@@ -62,17 +59,17 @@ pub(crate) async fn check_needs(
 
 /// Checks the preconditions of `act` and submits the caller's approval. It may be the first approval, the second, or
 /// the only one needed.
-pub(crate) async fn submit(service: &Service, caller: &Caller, act: Act) -> Result<SharesMade, ServiceError> {
+pub(crate) async fn decide(service: &Service, caller: &Caller, act: Act) -> Result<Decided, ServiceError> {
     check_needs(service, caller, &act, Confirmation::default()).await?;
     submit_checked(service, caller, act).await
 }
 
-/// Like [`submit`], for a handler that has already checked the preconditions and the authenticator code.
+/// Like [`decide`], for a handler that has already checked the preconditions and the authenticator code.
 pub(crate) async fn submit_checked(
     service: &Service,
     caller: &Caller,
     act: Act,
-) -> Result<SharesMade, ServiceError> {
+) -> Result<Decided, ServiceError> {
     check_approver(service, caller, &act)?;
     let command = Command::Decide {
         act: act.clone(),
@@ -102,19 +99,14 @@ fn check_approver(service: &Service, caller: &Caller, act: &Act) -> Result<(), S
     Err(ServiceError::forbidden(why))
 }
 
-/// Like [`submit`], for an act that returns no key shares.
-pub(crate) async fn decide(service: &Service, caller: &Caller, act: Act) -> Result<Decided, ServiceError> {
-    Ok(submit(service, caller, act).await?.decided)
-}
-
-/// Proposes a command that approves `act`. If that was the last approval needed, also releases the paper's key or
-/// splits it into shares, as the act requires.
+/// Proposes a command that approves `act`. If that was the last approval needed, and `act` is a release, it
+/// also releases the paper's key.
 pub(crate) async fn approve(
     service: &Service,
     caller: &Caller,
     act: &Act,
     command: Command,
-) -> Result<SharesMade, ServiceError> {
+) -> Result<Decided, ServiceError> {
     let key = |paper| paper_key(&service.centre, &service.cluster_key, paper);
     // Unwrap the paper keys first, so that a wrong cluster key is detected before any approval is recorded.
     if let Act::Release(paper) | Act::Schedule { paper, .. } = *act {
@@ -124,34 +116,19 @@ pub(crate) async fn approve(
         for paper in times.keys() {
             key(*paper)?;
         }
-    } else if let Act::DealShares { paper, .. } = *act
-        && !service.is_dry_run()
-    {
-        make_check(&service.centre, &key(paper)?, paper).await?;
     }
     let decided = propose(service, caller, act, command).await?;
-    let mut shares = Vec::new();
-    match *act {
-        Act::Release(paper) if decided.done => {
-            let key = key(paper)?;
-            service.propose(caller, Command::Release { paper, key }).await?;
-            service
-                .wait_until_applied(|state| state.is_released(paper).then_some(()))
-                .await?;
-            tracing::info!(%paper, "a paper's key was released");
-        }
-        Act::DealShares {
-            paper,
-            officers,
-            need,
-        } if decided.done => {
-            tracing::warn!(%paper, officers, need, "a paper's key was dealt to officers");
-            shares = deal(&key(paper)?, paper, officers, need)?;
-        }
-        // For other acts, the state machine has already done all the work.
-        _ => {}
+    if let Act::Release(paper) = *act
+        && decided.done
+    {
+        let key = key(paper)?;
+        service.propose(caller, Command::Release { paper, key }).await?;
+        service
+            .wait_until_applied(|state| state.is_released(paper).then_some(()))
+            .await?;
+        tracing::info!(%paper, "a paper's key was released");
     }
-    Ok(SharesMade { decided, shares })
+    Ok(decided)
 }
 
 async fn propose(
@@ -190,15 +167,4 @@ async fn propose(
         first,
         request: applied.await.ok().flatten(),
     })
-}
-
-fn deal(key: &[u8; 32], paper: PaperRef, officers: u8, need: u8) -> Result<Vec<ShareRow>, ServiceError> {
-    let coefficients: Vec<[u8; 32]> = (1..need).map(|_| rand::random()).collect();
-    let dealt = shares::deal(key, paper, officers, rand::random(), &coefficients);
-    let dealt = dealt.map_err(|error| ServiceError::bad_request(error.to_string()))?;
-    let row = |share: &shares::Share| ShareRow {
-        number: share.number,
-        words: share.to_string(),
-    };
-    Ok(dealt.iter().map(row).collect())
 }

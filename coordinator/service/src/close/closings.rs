@@ -192,7 +192,7 @@ impl Handler for CloseExam {
         });
         approvals::check_needs(&service, &caller, &act, self.body).await?;
         differences::require_seen(&service, exam, self.differences).await?;
-        Ok(approvals::submit_checked(&service, &caller, act).await?.decided)
+        approvals::submit_checked(&service, &caller, act).await
     }
 }
 

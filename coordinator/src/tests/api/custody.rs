@@ -123,8 +123,6 @@ async fn each_holder_of_an_exams_paper_gets_one_share_and_no_officer_gets_any() 
         board.add(name, "viewer").await;
     }
     let out = cluster.path("shares").display().to_string();
-    let older = format!("paper shares 1v1 --officers 3 --need 2 --out {out}");
-    assert_eq!(board.officer(0, &older).await, 4);
     assert_eq!(board.officer(0, "paper deal 1v1 --to dev,DEV --need 2").await, 4);
 
     assert_eq!(
@@ -201,15 +199,33 @@ async fn an_officer_approves_the_removal_of_the_last_node_during_an_exam() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn without_an_exam_the_older_dealing_and_one_engineers_removal_still_work() {
+async fn without_an_exam_one_engineer_removes_the_last_node() {
     let board = Board::start(String::new()).await;
     let (cluster, node) = (&board.cluster, board.join().await);
-    let out = cluster.path("shares").display().to_string();
-    let older = format!("paper shares 1v1 --officers 3 --need 2 --out {out}");
-    board.both(&older).await;
-    assert!(cluster.path("shares/paper-1v1-share-3.txt").exists());
     assert_eq!(cluster.ctl(&["node", "remove", "pune-1"]).await, 0);
-    let centre = cluster.running.centre();
-    assert!(centre.read(|state| state.was_dealt_openly(PAPER) && state.has_left(node)));
+    assert!(cluster.running.centre().read(|state| state.has_left(node)));
+    board.cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_proposer_refuses_to_deal_all_shares_to_one_officer() {
+    let board = Board::start(String::new()).await;
+    let act = state::Act::DealShares {
+        paper: PAPER,
+        officers: 3,
+        need: 2,
+    };
+    let command = Command::Decide {
+        act,
+        officer: Some("Asha".into()),
+    };
+    let refusal = board
+        .cluster
+        .running
+        .centre()
+        .propose("test", command)
+        .await
+        .unwrap_err();
+    assert!(refusal.to_string().contains("deal them to accounts"), "{refusal}");
     board.cluster.stop().await;
 }

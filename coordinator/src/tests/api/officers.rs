@@ -197,13 +197,6 @@ async fn a_second_officer_sees_what_waits_and_approves_exactly_that() {
     assert_eq!(run(&second, &reject).await, 0);
     assert_eq!(run(&second, &approve).await, 4);
 
-    let out = cluster.path("shares").display().to_string();
-    let (approve, _) = ask(&format!("paper shares 1v1 --officers 3 --need 2 --out {out}")).await;
-    assert_eq!(run(&second, &approve).await, 2, "the shares would be lost");
-    assert_eq!(run(&second, &format!("{approve} --out {out}")).await, 0);
-    let share = std::fs::read_to_string(cluster.path("shares/paper-1v1-share-3.txt")).unwrap();
-    assert!(share.starts_with("Share 3 of 3 of the key of paper 1v1. Any 2"));
-
     let (_, decided) = post(&cluster, "papers/1v1/release", json!({}), &first).await;
     assert!(!centre.read(|state| state.is_released(cluster::samples::PAPER)));
     let approve = format!("approval approve {}", decided["request"].as_str().unwrap());

@@ -33,7 +33,7 @@ pub enum Act {
         /// The reason, which is shown to candidates.
         reason: String,
     } = 3,
-    /// Allows a paper's key to be split into key shares for officers. Superseded by [`Act::DealShares`].
+    /// Allowed one officer to get all shares of a paper's key. Retired: see [`crate::State::refuse_retired`].
     Deal(PaperRef) = 4,
     /// Adds an officer. Except for a cluster's first officers, [`Act::AppointOfficer`] supersedes it.
     AddOfficer {
@@ -53,8 +53,7 @@ pub enum Act {
         /// The BLAKE3 hash of the officer's secret.
         secret_hash: Hash,
     } = 7,
-    /// Allows a paper's key to be split into a given number of shares. Older logs contain [`Act::Deal`], which does not
-    /// fix the number.
+    /// The same as [`Act::Deal`] with a given number of shares, and also retired.
     DealShares {
         paper: PaperRef,
         /// The number of officers who receive a share.

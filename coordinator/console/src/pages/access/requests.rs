@@ -1,7 +1,7 @@
 //! The pages on which the second officer reads a request, and approves or rejects it.
 
 use ops_api::{
-    ActKind, SharesMade,
+    ActKind,
     access::{
         approvals::{ConfirmRequest, GetRequest, ListRequests, PendingRequest, Reason, RejectRequest},
         audit::ListAudit,
@@ -29,12 +29,6 @@ struct Decision<'a> {
     changes_seen: Option<u32>,
     /// Why the request can no longer be carried out, or `None` if it can.
     obstacle: Option<String>,
-}
-
-#[derive(Template)]
-#[template(path = "access/requests/shares.html")]
-pub(crate) struct Shares {
-    pub(crate) made: SharesMade,
 }
 
 #[derive(Template)]
@@ -100,9 +94,6 @@ pub(crate) async fn approve(cx: Context) -> PageResult {
         body: approval_steps::confirmation(&cx.form),
     };
     let made = cx.call(confirm).await?;
-    if !made.shares.is_empty() {
-        return Reply::fragment(&Shares { made });
-    }
     let in_exam = |part: &str| {
         asked
             .exam

@@ -6,7 +6,7 @@ mod settle;
 mod upload;
 
 use ops_api::{
-    Download, MakeShares, PaperRow, ScheduleRequest, SittingRow, WithdrawRequest,
+    Download, PaperRow, ScheduleRequest, SittingRow, WithdrawRequest,
     access::{
         accounts::{AccountRow, ListAccounts},
         approvals::ListRequests,
@@ -14,10 +14,7 @@ use ops_api::{
     prepare::{
         banks::{TracePaper, TracedQuestion},
         exams::{ExamRow, GetExam},
-        papers::{
-            DealShares, GetRepeats, ListPapers, ReleasePaper, ScheduleRelease, UnscheduleRelease,
-            WithdrawPaper,
-        },
+        papers::{GetRepeats, ListPapers, ReleasePaper, ScheduleRelease, UnscheduleRelease, WithdrawPaper},
         shares::{DealToAccounts, DealingRow, FetchShare, ListDealings, NewDealing, OwnShare},
         shifts::{PreviewRelease, ReleaseWay},
         sittings::ListSittings,
@@ -230,7 +227,7 @@ async fn preview(cx: &Context) -> Result<Option<Ask>, ServiceError> {
     let (at, by_shares, button) = match cx.form.text("do").as_str() {
         "schedule" => (Some(cx.form.time("at")?), false, t("papers.ask_to_open_it")),
         "release" => (None, false, t("papers.ask_to_open_it_now")),
-        "deal" | "shares" => (None, true, t("papers.ask_to_deal_them")),
+        "deal" => (None, true, t("papers.ask_to_deal_them")),
         _ => return Ok(None),
     };
     let (paper, body) = (cx.form.text("paper"), ReleaseWay { at, by_shares });
@@ -248,10 +245,6 @@ pub(crate) async fn decide(cx: Context) -> PageResult {
         return Reply::fragment(&ask);
     }
     let (form, paper) = (&cx.form, cx.form.text("paper"));
-    let few = |name| {
-        form.get::<u16>(name)
-            .map(|count| u8::try_from(count).unwrap_or(u8::MAX))
-    };
     let decided = match form.text("do").as_str() {
         "schedule" => {
             cx.call(ScheduleRelease {
@@ -274,24 +267,9 @@ pub(crate) async fn decide(cx: Context) -> PageResult {
         "deal" => {
             let body = NewDealing {
                 holders: form.all("holder"),
-                need: few("need")?,
+                need: u8::try_from(form.get::<u16>("need")?).unwrap_or(u8::MAX),
             };
             cx.call(DealToAccounts { paper, body }).await?
-        }
-        "shares" => {
-            let made = cx
-                .call(DealShares {
-                    paper,
-                    body: MakeShares {
-                        officers: few("officers")?,
-                        need: few("need")?,
-                    },
-                })
-                .await?;
-            if made.decided.done {
-                return Reply::fragment(&crate::pages::access::requests::Shares { made });
-            }
-            made.decided
         }
         other => return Err(unreadable(other)),
     };

@@ -1,4 +1,4 @@
-//! The files in which officers get their key shares. Enough shares together decrypt a paper.
+//! The files in which holders get their key shares. Enough shares together decrypt a paper.
 
 use std::path::Path;
 
@@ -9,45 +9,6 @@ use qrcode::{
 };
 
 use crate::{failure::Failure, files::NewFile, output::Output};
-
-/// Checks that key shares can be written to `out` without overwriting earlier ones. Call it before asking the centre
-/// for them.
-pub(crate) fn prepare(out: &Path, paper: &str) -> Result<(), Failure> {
-    std::fs::create_dir_all(out).map_err(|error| Failure::file(out, &error))?;
-    let first = out.join(format!("paper-{paper}-share-1.txt"));
-    if first.exists() {
-        return Err(Failure::Usage(format!(
-            "{} is there already; give another directory, so that no earlier share is lost",
-            first.display()
-        )));
-    }
-    // Write a test file, to check that the folder is writable.
-    let probe = out.join(".share");
-    NewFile::create(&probe)?.finish()?;
-    std::fs::remove_file(&probe).map_err(|error| Failure::file(&probe, &error))
-}
-
-/// Writes each key share as words and as a QR code. `shares` is empty until the second officer has approved.
-pub(crate) fn write(
-    out: &Path,
-    paper: &str,
-    need: u8,
-    shares: &[ShareRow],
-    output: &Output,
-) -> Result<(), Failure> {
-    for share in shares {
-        write_share(out, paper, (shares.len(), need), share)?;
-    }
-    if !shares.is_empty() {
-        let advice = "print them, hand them over in sealed envelopes, then delete the files";
-        output.note(&format!(
-            "{} shares are in {}: {advice}",
-            shares.len(),
-            out.display()
-        ));
-    }
-    Ok(())
-}
 
 /// Writes the signed-in user's own key share, and prints where it is. The share itself is never printed.
 pub(crate) fn write_own(out: &Path, own: &OwnShare, output: &Output) -> Result<(), Failure> {
@@ -108,7 +69,7 @@ mod tests {
             &[[5; 32]],
         )
         .unwrap();
-        prepare(&out, "1v1").unwrap();
+        std::fs::create_dir(&out).unwrap();
         let row = ShareRow {
             number: 1,
             words: dealt[0].to_string(),
@@ -127,7 +88,7 @@ mod tests {
             std::fs::metadata(&path).unwrap().permissions().mode() & 0o777,
             0o600
         );
-        assert!(prepare(&out, "1v1").is_err());
+        assert!(write_share(&out, "1v1", (3, 2), &row).is_err());
         assert!(!format!("{row:?}").contains(&row.words[..11]));
     }
 }

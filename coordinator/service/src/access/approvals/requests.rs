@@ -1,7 +1,9 @@
 //! Handlers that list and show the requests waiting for a second officer, and that approve them.
 
 use ops_api::{
-    access::approvals::{ApproveRequest, ConfirmRequest, GetRequest, ListRequests, PendingRequest},
+    access::approvals::{
+        ApproveRequest, ConfirmRequest, GetRequest, ListRequests, PendingRequest, RequestApproved,
+    },
     close::closings::Confirmation,
 };
 use state::{APPROVAL_LIFE_MS, Act, ApprovalRow, Command, Rejection, State};
@@ -44,13 +46,9 @@ impl Handler for ConfirmRequest {
             require_seen(&service, &caller, &act, seen).await?;
         }
         approvals::check_needs(&service, &caller, &act, self.body).await?;
-        approvals::approve(
-            &service,
-            &caller,
-            &act,
-            Command::ApproveRequest { request, officer },
-        )
-        .await
+        let command = Command::ApproveRequest { request, officer };
+        let decided = approvals::approve(&service, &caller, &act, command).await?;
+        Ok(RequestApproved { decided })
     }
 }
 

@@ -1,23 +1,19 @@
-//! Actions that two officers approve: releasing, scheduling and withdrawing papers, dealing key shares, and appointing
-//! officers. The state machine enforces the two-officer rule.
+//! Actions that two officers approve: releasing, scheduling and withdrawing papers, and appointing officers.
+//! The state machine enforces the two-officer rule.
 
 use ops_api::{
     Decided, OfficerRow,
     access::officer_secret::{self, token_hash},
     prepare::papers::{
-        AppointOfficer, DealShares, ListOfficers, ReleasePaper, RemoveOfficer, ScheduleRelease,
-        UnscheduleRelease, WithdrawPaper,
+        AppointOfficer, ListOfficers, ReleasePaper, RemoveOfficer, ScheduleRelease, UnscheduleRelease,
+        WithdrawPaper,
     },
 };
 use papers::manual::is_same_person;
-use protocol::{hash::Hash, shares, time::Instant};
+use protocol::{hash::Hash, time::Instant};
 use state::Act;
 
-use crate::{
-    Caller, Handler, Remedy, Service, ServiceError,
-    access::approvals::{self, decide},
-    lookup::paper_ref,
-};
+use crate::{Caller, Handler, Remedy, Service, ServiceError, access::approvals::decide, lookup::paper_ref};
 
 /// Releases a paper's key to the nodes: at once if there are no officers, and otherwise on the second approval.
 impl Handler for ReleasePaper {
@@ -47,27 +43,6 @@ impl Handler for WithdrawPaper {
             reason: self.body.reason,
         };
         decide(&service, &caller, act).await
-    }
-}
-
-/// Splits a paper's key into shares for officers. The shares appear only in the response, and are never stored.
-impl Handler for DealShares {
-    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        let paper = paper_ref(&self.paper)?;
-        let (officers, need) = (self.body.officers, self.body.need);
-        if !(shares::NEED_MIN..=officers.min(shares::OFFICERS_MAX)).contains(&need)
-            || officers > shares::OFFICERS_MAX
-        {
-            return Err(ServiceError::bad_request(
-                shares::SharesError::Numbers.to_string(),
-            ));
-        }
-        let act = Act::DealShares {
-            paper,
-            officers,
-            need,
-        };
-        approvals::submit(&service, &caller, act).await
     }
 }
 

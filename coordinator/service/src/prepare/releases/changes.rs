@@ -56,7 +56,6 @@ fn ways_of(act: &Act) -> Ways {
     match act {
         Act::Release(paper) => [(*paper, Way::Now)].into(),
         Act::Schedule { paper, at } => [(*paper, Way::At(*at))].into(),
-        Act::DealShares { paper, .. } => [(*paper, Way::Shares)].into(),
         Act::Subject(SubjectCommand::Shares(ShareCommand::Deal(dealing))) => {
             [(dealing.paper, Way::Shares)].into()
         }

@@ -181,7 +181,7 @@ async fn decide_marks_only(
     };
     let act = Act::Subject(SubjectCommand::ShownMarks(ShownMarksCommand::Show(exam, packed)));
     approvals::check_needs(service, caller, &act, Confirmation { code: showing.code }).await?;
-    let decided = approvals::submit_checked(service, caller, act).await?.decided;
+    let decided = approvals::submit_checked(service, caller, act).await?;
     Ok((!decided.done).then_some(decided))
 }
 

@@ -79,9 +79,8 @@ impl Handler for Publish {
             }
         };
         let number = new.number;
-        let decided = approvals::submit_checked(&service, &caller, act(ResultCommand::Publish(exam, new)))
-            .await?
-            .decided;
+        let decided =
+            approvals::submit_checked(&service, &caller, act(ResultCommand::Publish(exam, new))).await?;
         if decided.done {
             service
                 .wait_until_applied(|state| (state.next_publication(exam) > number).then_some(()))

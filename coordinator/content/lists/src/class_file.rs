@@ -30,7 +30,7 @@ const EXTRA_TIME: [&str; 7] = [
 /// The units that a cell of extra time can have for minutes.
 const MINUTES: [&str; 6] = ["m", "min", "mins", "minutes", "मिनिटे", "मिनट"];
 /// Parts of a header which say that the minutes are given for each hour of the test.
-const PER_HOUR: [&str; 8] = [
+const PER_HOUR: [&str; 10] = [
     "per hour",
     "per_hour",
     "per-hour",
@@ -38,8 +38,12 @@ const PER_HOUR: [&str; 8] = [
     "an hour",
     "each hour",
     "/h",
-    "प्रति",
+    "hourly",
+    "प्रति तास",
+    "प्रति घंट",
 ];
+/// Parts of a header under which a bare number is a percentage.
+const PERCENT: [&str; 5] = ["%", "percent", "per cent", "टक्के", "प्रतिशत"];
 /// Parts of a header under which a bare number may mean hours.
 const HOURS: [&str; 4] = ["hour", "hrs", "तास", "घंट"];
 
@@ -141,7 +145,7 @@ fn read_extra_time(header: &str, cell: &str, name: &mut ListedName) -> Option<()
         "" => return Some(()),
         "yes" | "y" | "होय" | "हाँ" => DISABILITY_PERMILLE,
         _ if is_nothing(&cell) => 0,
-        _ if unit == "%" || (unit.is_empty() && header.contains('%')) => permille_of(100)?,
+        _ if unit == "%" || (unit.is_empty() && header_has(&PERCENT)) => permille_of(100)?,
         _ if !(unit.is_empty() || MINUTES.contains(&unit)) => return None,
         _ if header_has(&PER_HOUR) => permille_of(60)?,
         _ if unit.is_empty() && header_has(&HOURS) => return None,
@@ -226,7 +230,10 @@ mod tests {
             assert_eq!(time("Extra time", cell), Some((Some(20), None)), "{cell}");
         }
         assert_eq!(time("Extra time", "33,3 %"), Some((None, Some(333))));
-        assert_eq!(time("Extra time (%)", "25"), Some((None, Some(250))));
+        for header in ["Extra time (%)", "Extra time in percent", "अतिरिक्त समय (प्रतिशत)"]
+        {
+            assert_eq!(time(header, "25"), Some((None, Some(250))), "{header}");
+        }
         assert_eq!(time("Extra time (%)", "25 min"), Some((Some(25), None)));
         assert_eq!(time("Extra time per hour", "20"), Some((None, Some(334))));
         assert_eq!(time("Extra time (hours)", "1"), None);

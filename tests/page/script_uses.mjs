@@ -1,8 +1,8 @@
 // Which features of browsers the scripts of a project use. The type checker says whose member a name is, so `element.showPopover()` is
 // found as well as `URL.canParse()`. Members of what has the type `any` are not found. Syntax is ESLint's matter (`ecmaVersion`).
 import { relative } from "node:path";
-import { SyntaxKind } from "typescript/unstable/ast";
-import { API } from "typescript/unstable/sync";
+import { SyntaxKind } from "typescript/ast";
+import { API } from "typescript/sync";
 import { selectorFeatures } from "./style_uses.mjs";
 import { isKnown } from "./support.mjs";
 
@@ -13,8 +13,8 @@ const TEXTS = ["StringLiteral", "NoSubstitutionTemplateLiteral", "TemplateHead",
 export function scriptUses(config) {
   const api = new API();
   try {
-    const [{ program, checker, rootFiles }] = api.updateSnapshot({ openProjects: [config] }).getProjects();
-    return rootFiles.flatMap((name) => usesIn(program.getSourceFile(name), checker));
+    const [{ program, checker, parsedCommandLine }] = api.createSnapshot({ openProjects: [config] }).getProjects();
+    return parsedCommandLine.fileNames.flatMap((name) => usesIn(program.getSourceFile(name), checker));
   } finally {
     api.close();
   }

@@ -113,7 +113,8 @@ function pageWith(disk, told) {
   globalThis.location = { origin: "https://node" };
   globalThis.fetch = async (url, { headers, body } = {}) => {
     const { pathname } = new URL(url);
-    if (!pathname.startsWith("/api/")) throw new TypeError("no files here");
+    // After a failure, the page would ask for its files for ever.
+    if (!pathname.startsWith("/api/")) return new Promise(() => {});
     if (pathname.endsWith("/heartbeat")) heartbeats.push([JSON.parse(body).unsent, headers.Authorization]);
     else asked.push([pathname, headers.Authorization]);
     return Response.json(pathname.endsWith("/responses") ? { acknowledged: ROWS.map(({ item, seq }) => ({ item, seq })), epoch_current: true } : told);

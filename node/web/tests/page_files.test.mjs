@@ -7,11 +7,11 @@ import { afterEach, mock, test } from "node:test";
 const hashOf = (text) => createHash("sha256").update(text).digest("hex").slice(0, 8);
 const listOf = (texts) => JSON.stringify({ all: Object.fromEntries(Object.entries(texts).map(([name, text]) => [name, hashOf(text)])) });
 const list = listOf({ "one.js": "", "two.js": "" });
-const ordinary = globalThis.fetch;
 // WebCrypto hashes on another thread, which the mocked time does not wait for.
 mock.method(crypto.subtle, "digest", async (_, bytes) => Uint8Array.from(createHash("sha256").update(new Uint8Array(bytes)).digest()).buffer);
 afterEach(() => {
-  globalThis.fetch = ordinary;
+  // A page that still lacks a file would go on asking after each failure, and keep the process alive.
+  globalThis.fetch = () => new Promise(() => {});
   mock.timers.reset();
 });
 

@@ -19,7 +19,7 @@ jobs:
     timeout-minutes: 240
     container:
       # A fixed Rust, because each new clippy has new warnings, and they are errors here.
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       # The tests run as root, make network namespaces and mount a FUSE disk. --init reaps the children of servers that they kill.
       options: --privileged --init --shm-size 2g
     env:
@@ -31,7 +31,7 @@ jobs:
       # Debian 12's own Node.js is too old for the pages' checks.
       - uses: actions/setup-node@v6
         with:
-          node-version: 20
+          node-version: 26
           package-manager-cache: false
       # tests/run builds actionlint with it.
       - uses: actions/setup-go@v6

@@ -6,7 +6,7 @@
 use std::{borrow::Cow, fmt};
 
 use jiff::{
-    Timestamp, Zoned,
+    Timestamp, ZonedDateTime,
     civil::DateTime,
     tz::{AmbiguousOffset, Offset, TimeZone},
 };
@@ -192,8 +192,8 @@ impl Zone {
         }
     }
 
-    fn zoned(&self, at: Instant) -> Option<Zoned> {
-        Some(timestamp(at)?.to_zoned(self.rules()))
+    fn zoned(&self, at: Instant) -> Option<ZonedDateTime> {
+        Some(timestamp(at)?.to_zoned_datetime(self.rules()))
     }
 
     /// Falls back to the fixed offset if a newer version chose a zone that this one does not know.

@@ -11,7 +11,7 @@ use std::{
 use anyhow::{Context, bail};
 use local::teacher::{Client, Given, Refused, Saved, any_response, submission_id};
 use protocol::ids::{ItemNo, SittingId};
-use rand::{Rng, SeedableRng, rngs::StdRng, seq::IndexedRandom};
+use rand::{RngExt, SeedableRng, rngs::StdRng, seq::IndexedRandom};
 use serde_json::Value;
 use tests::{cluster::until, crowd::RETRY_LIMIT, exam::Exam};
 
@@ -124,11 +124,7 @@ impl Candidate {
 
     fn think(&mut self) {
         let count = self.random.random_range(1..=3);
-        let items: Vec<ItemNo> = self
-            .items
-            .choose_multiple(&mut self.random, count)
-            .copied()
-            .collect();
+        let items: Vec<ItemNo> = self.items.sample(&mut self.random, count).copied().collect();
         for item in items {
             let response = any_response(&self.exam.items[&item].kind, &mut self.random);
             self.waiting.push(Given {

@@ -17,7 +17,7 @@ use local::{
     demo::{plan::NodePlan, relay::Line},
     teacher::Client,
 };
-use rand::{Rng, seq::IndexedRandom};
+use rand::{RngExt, seq::IndexedRandom};
 use tests::{
     binary::pariksha,
     cluster::{Cluster, PATIENCE, eventually},

@@ -11,7 +11,7 @@ mod seen;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, ensure};
-use rand::{Rng, SeedableRng, rngs::StdRng, seq::IndexedRandom};
+use rand::{RngExt, SeedableRng, rngs::StdRng, seq::IndexedRandom};
 use tests::{
     backup::{self, Drive},
     cluster::until,

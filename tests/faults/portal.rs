@@ -10,7 +10,7 @@ use anyhow::{Context, Result, ensure};
 use exams::Stage;
 use futures::future::try_join_all;
 use portal_format::objections::list_path;
-use rand::{Rng, SeedableRng, rngs::StdRng};
+use rand::{RngExt, SeedableRng, rngs::StdRng};
 use tests::{
     cluster::PATIENCE,
     disk::{Disk, Keep},

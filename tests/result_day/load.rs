@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result};
 use futures::{TryStreamExt, stream::FuturesUnordered};
-use rand::{SeedableRng, rngs::SmallRng, seq::IndexedRandom};
+use rand::{rngs::SmallRng, seq::IndexedRandom};
 use tests::{cluster::PATIENCE, dialler::Dialler, process};
 use tokio::time::Instant;
 
@@ -55,7 +55,7 @@ impl Load<'_> {
 
     /// Gives the time of each.
     async fn visits(&self, end: Instant) -> Result<Vec<Duration>> {
-        let (mut random, mut times) = (SmallRng::from_os_rng(), Vec::new());
+        let (mut random, mut times) = (rand::make_rng::<SmallRng>(), Vec::new());
         loop {
             let begun = Instant::now();
             if begun >= end {

@@ -14,7 +14,7 @@ use std::{
 use anyhow::Context;
 use local::teacher::{Client, Given, Memory, SittingView, any_response, submission_id};
 use protocol::ids::{CandidateId, ItemNo, SittingId};
-use rand::{Rng, SeedableRng, rngs::StdRng, seq::IndexedRandom};
+use rand::{RngExt, SeedableRng, rngs::StdRng, seq::IndexedRandom};
 use reqwest::Method;
 use serde_json::Value;
 
@@ -295,7 +295,7 @@ pub async fn sit(
     let order: Vec<_> = started.order.iter().map(|place| place.item).collect();
     let mut seq = started.next_seq;
     let changes = order.len() * pace.change_percent / 100;
-    let changed: Vec<ItemNo> = order.choose_multiple(&mut random, changes).copied().collect();
+    let changed: Vec<ItemNo> = order.sample(&mut random, changes).copied().collect();
     let mut waiting: VecDeque<ItemNo> = order.into_iter().chain(changed).collect();
     while !waiting.is_empty() {
         tokio::time::sleep(pace.think_at_most.mul_f64(random.random())).await;

@@ -5,7 +5,7 @@ use std::fmt::Write;
 
 use anyhow::Result;
 use futures::future::try_join_all;
-use rand::{Rng, SeedableRng, rngs::StdRng};
+use rand::{RngExt, SeedableRng, rngs::StdRng};
 use tests::{backup::Drive, cluster::until, crowd, portal::sample::ctl};
 use tokio::time::{Instant, sleep};
 

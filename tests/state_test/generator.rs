@@ -13,7 +13,7 @@ use protocol::{
     watermark::Watermark,
     wire::centre::Counts,
 };
-use rand::{Rng, SeedableRng, rngs::SmallRng};
+use rand::{RngExt, SeedableRng, rngs::SmallRng};
 
 use crate::model::{Answer, Candidate, Model};
 

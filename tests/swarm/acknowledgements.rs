@@ -11,7 +11,7 @@ use protocol::{
     outline::ResponseKind,
     response::Response,
 };
-use rand::Rng;
+use rand::{Rng, RngExt};
 use serde::{Deserialize, Serialize};
 
 /// The code of an answer that was cleared.

@@ -251,7 +251,7 @@ impl Report {
 
 fn table(headers: &[&str]) -> Table {
     let mut table = Table::new();
-    table.load_preset(UTF8_FULL_CONDENSED).set_header(headers);
+    table.load_style(UTF8_FULL_CONDENSED).set_header(headers);
     for column in table.column_iter_mut().skip(1) {
         column.set_cell_alignment(CellAlignment::Right);
     }

@@ -14,7 +14,7 @@ use std::{io::Write, net::IpAddr, path::Path, process::ExitCode, sync::Arc, time
 
 use anyhow::Context;
 use daemon::Clock;
-use rand::{Rng, SeedableRng, rngs::SmallRng};
+use rand::{RngExt, SeedableRng, rngs::SmallRng};
 use rustls::{ClientConfig, RootCertStore, client::Resumption};
 use rustls_pki_types::{CertificateDer, pem::PemObject};
 use tokio::{

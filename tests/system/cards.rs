@@ -168,7 +168,7 @@ async fn two_exams() -> anyhow::Result<Cluster> {
         "Application No,name,district,medium\nA/1,Asha,pune,Urdu\nA/3,Ila,pune,Marathi\n",
     )?;
     ctl(&cluster, "venue import @venues.csv").await?;
-    let day = jiff::Zoned::now().date() + jiff::Span::new().days(9);
+    let day = jiff::ZonedDateTime::now().date() + jiff::Span::new().days(9);
     for (exam, opens, closes) in [("tet-1", "10:30", "13:00"), ("tet-2", "14:30", "17:00")] {
         let paper = crowd::import_paper(&cluster, "paper.csv", &Exam::made(3).csv).await?;
         ctl(&cluster, &format!("exam create {exam} --title Title-{exam}")).await?;

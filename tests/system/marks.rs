@@ -81,7 +81,7 @@ async fn sits(
     let option = |text: &str| {
         let mut choices = texts.items.iter().flat_map(|item| item.kind.options());
         let choice = choices.find(|choice| choice.text.values().any(|one| one == text));
-        choice.map(|choice| choice.id).unwrap_or_default()
+        choice.map_or_default(|choice| choice.id)
     };
     for (place, response) in (1u16..).zip(answers(&option)) {
         let given = Given {

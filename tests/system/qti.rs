@@ -15,7 +15,7 @@ use protocol::{
     paper::Paper,
     response::Response,
 };
-use rand::{Rng, SeedableRng, rngs::StdRng, seq::IndexedRandom};
+use rand::{RngExt, SeedableRng, rngs::StdRng, seq::IndexedRandom};
 use rust_decimal::Decimal;
 use serde_json::Value;
 use tests::{

@@ -9,7 +9,7 @@ use std::{
 use anyhow::{Context, ensure};
 use local::teacher::{Client, Given, any_response};
 use protocol::ids::SittingId;
-use rand::{Rng, SeedableRng, rngs::StdRng, seq::IndexedRandom};
+use rand::{RngExt, SeedableRng, rngs::StdRng, seq::IndexedRandom};
 use serde_json::Value;
 use tests::{
     cluster::{Cluster, PATIENCE, PATIENT_PEERS, eventually, until},

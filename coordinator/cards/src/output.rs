@@ -73,7 +73,7 @@ impl Output {
         if name.is_empty() || !stays_inside {
             return Err(OutputError::Name(name.into()));
         }
-        let part = part.map(|part| format!("_{part:03}")).unwrap_or_default();
+        let part = part.map_or_default(|part| format!("_{part:03}"));
         Ok(self.out.join(format!("{name}{part}.pdf")))
     }
 
@@ -83,7 +83,7 @@ impl Output {
         let (stem, ending) = stem
             .zip(ending)
             .ok_or_else(|| OutputError::Name(self.out.clone()))?;
-        let part = part.map(|part| format!("-{part:03}")).unwrap_or_default();
+        let part = part.map_or_default(|part| format!("-{part:03}"));
         Ok(self.out.with_file_name(format!("{stem}{part}.{ending}")))
     }
 

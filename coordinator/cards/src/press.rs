@@ -11,9 +11,10 @@ use std::{
 
 use card_format::{AdmitCard, CardText, Heading, qr, words};
 use typst::{
-    Library, LibraryExt, diag::SourceDiagnostic, ecow::EcoVec, foundations::Bytes, layout::PagedDocument,
-    syntax::Source, utils::LazyHash,
+    Library, LibraryExt, diag::SourceDiagnostic, ecow::EcoVec, foundations::Bytes, syntax::Source,
+    utils::LazyHash,
 };
+use typst_layout::PagedDocument;
 use typst_pdf::PdfOptions;
 
 use self::world::BatchWorld;
@@ -128,11 +129,11 @@ impl Press {
         photos: Option<&Photos>,
     ) -> Result<Vec<u8>, PressError> {
         let mut document = self.set(heading, cards, photos, Fit::Natural)?;
-        if document.pages.len() != cards.len() {
+        if document.pages().len() != cards.len() {
             drop(document);
             document = self.set(heading, cards, photos, Fit::Shrunk)?;
         }
-        if document.pages.len() != cards.len() {
+        if document.pages().len() != cards.len() {
             return Err(self.overflow(heading, cards, photos)?);
         }
         // Tag only a single card, which its candidate may open with a screen reader. In a file for printing, tags would
@@ -173,7 +174,7 @@ impl Press {
     ) -> Result<PressError, PressError> {
         while cards.len() > 1 {
             let (first, second) = cards.split_at(cards.len() / 2);
-            let is_first = self.set(heading, first, photos, Fit::Shrunk)?.pages.len() != first.len();
+            let is_first = self.set(heading, first, photos, Fit::Shrunk)?.pages().len() != first.len();
             cards = if is_first { first } else { second };
         }
         Ok(PressError::Overflow(cards.first().map_or(0, |card| card.number)))

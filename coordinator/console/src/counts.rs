@@ -103,6 +103,5 @@ fn old_part(overview: &Overview, sitting: &SittingRow, district: &str) -> Sittin
     let found = overview.status.districts.iter().find(|one| one.name == district);
     let mut rows = overview.old_counts.iter();
     rows.find(|row| row.sitting == sitting.id && Some(row.district) == found.map(|one| one.id))
-        .map(|row| row.counts)
-        .unwrap_or_default()
+        .map_or_default(|row| row.counts)
 }

@@ -84,7 +84,7 @@ const OLDER_WAYS: [(&str, &str); 17] = [
 
 pub(crate) fn program() -> Command {
     let program = mark_older_ways(Arguments::command(), "");
-    let mut screen = program.get_about().map(ToString::to_string).unwrap_or_default();
+    let mut screen = program.get_about().map_or_default(ToString::to_string);
     screen.push_str("\nUsage: parikshactl [--context FILE] [--token-file FILE] [--json] COMMAND\n");
     for (title, rows) in GROUPS {
         let _ = writeln!(screen, "\n{title}:");

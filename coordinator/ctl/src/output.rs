@@ -233,7 +233,7 @@ fn escaped(json: String) -> String {
 pub(super) fn table(header: &[&str], rows: impl IntoIterator<Item = Vec<String>>) -> String {
     let mut table = Table::new();
     table
-        .load_preset(presets::UTF8_HORIZONTAL_ONLY)
+        .load_style(presets::UTF8_HORIZONTAL_ONLY)
         .set_header(header.iter().copied());
     for row in rows {
         table.add_row(row);

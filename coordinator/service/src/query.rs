@@ -82,13 +82,11 @@ pub(crate) fn nodes(state: &State) -> Vec<NodeRow> {
         link_address: row
             .contact
             .as_ref()
-            .map(|contact| contact.link_address.clone())
-            .unwrap_or_default(),
+            .map_or_default(|contact| contact.link_address.clone()),
         candidate_url: row
             .contact
             .as_ref()
-            .map(|contact| contact.candidate_url.clone())
-            .unwrap_or_default(),
+            .map_or_default(|contact| contact.candidate_url.clone()),
     };
     state.nodes().map(row).collect()
 }
@@ -137,10 +135,7 @@ fn log_row(state: &State, log: LogId) -> LogRow {
     LogRow {
         log: log.to_string(),
         node: log.node.0,
-        name: state
-            .node(log.node)
-            .map(|row| row.name.clone())
-            .unwrap_or_default(),
+        name: state.node(log.node).map_or_default(|row| row.name.clone()),
         sequence: counts.watermark.sequence.0,
         hash: counts.watermark.hash.to_string(),
         frames: counts.frames,

@@ -68,7 +68,7 @@ impl LeaderTasks {
     async fn run_loop(&self) {
         let mut seen = None;
         let turns_a_retirement = (self.retire_every.as_millis() / EVERY.as_millis()) as u64;
-        for turn in 0u64.. {
+        for turn in 0..=u64::MAX {
             tokio::time::sleep(EVERY).await;
             if !self.centre.is_leader() {
                 seen = None;

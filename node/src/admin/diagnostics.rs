@@ -118,7 +118,7 @@ impl Diagnostics {
                 .iter()
                 .map(|one| one.link_address.clone())
                 .collect(),
-            web: deps.web.as_ref().map(WebCertificate::status).unwrap_or_default(),
+            web: deps.web.as_ref().map_or_default(WebCertificate::status),
             hindrances,
             is_only_pc: deps.time.is_one_pc() && catalogue.directory.nodes.len() <= 1,
             last_visitor: service.last_visitor(),

@@ -32,7 +32,7 @@ pub fn start(attempts: Attempts, feed: Feed, tasks: &Tasks) {
                 let listing = exams
                     .get(&key.sitting)
                     .and_then(|exam| catalogue.listed(*exam, key.candidate));
-                listing.map(|one| one.needs()).unwrap_or_default()
+                listing.map_or_default(|one| one.needs())
             };
             // Extra time counts as an accessibility need, so this selects every attempt that may be due time.
             for key in attempts.table().select_keys(|key| !needs_of(key).is_empty()) {

@@ -89,7 +89,7 @@ pub(super) fn findings(here: &NodeArgs) -> anyhow::Result<Findings> {
 /// service's sandbox would misjudge.
 pub(super) fn examine(here: &NodeArgs, package: Option<Package>) -> anyhow::Result<Findings> {
     let (data, settings) = (here.place.data(), here.layers()?.load::<NodeSettings>()?);
-    let mut findings = Findings(package.map(Package::findings).unwrap_or_default());
+    let mut findings = Findings(package.map_or_default(Package::findings));
     findings.add(machine::node_disk(&data.0));
     findings.add([upkeep::encryption::check(&data.0, "names, photos and answers")]);
     findings.add([hall::font(&settings.http)]);
@@ -178,7 +178,7 @@ fn centre(
     let mut findings = Vec::from_iter(way.names(by_address));
     // An unreachable centre is only a warning, because exams continue without it.
     findings.extend(way.lines(Finding::warning));
-    findings.push(way.clock(&status.map(|status| status.zone.clone()).unwrap_or_default()));
+    findings.push(way.clock(&status.map_or_default(|status| status.zone.clone())));
     if status.is_some_and(|status| status.wan.state != "connected") && !way.answering().is_empty() {
         findings.push(not_linked(&way, settings.link.address));
     }

@@ -113,7 +113,7 @@ impl NodeArgs {
 
     /// Returns the installation's time zone. It is India's if the node does not answer.
     pub(super) fn zone(&self) -> protocol::zone::Zone {
-        self.status().map(|status| status.zone).unwrap_or_default()
+        self.status().map_or_default(|status| status.zone)
     }
 
     /// Fetches the node's status as raw JSON.

@@ -189,8 +189,7 @@ impl Service {
         let (reason_kinds, reasons): (_, Vec<_>) = self.reasons().into_iter().unzip();
         let name = catalogue
             .node(deps.node)
-            .map(|entry| entry.name.clone())
-            .unwrap_or_default();
+            .map_or_default(|entry| entry.name.clone());
         let own = &deps.on_disk.own.reader;
         let log = |id: LogId, head: Watermark| LogReport {
             id: id.to_string(),
@@ -314,8 +313,8 @@ fn peers(deps: &Deps) -> Vec<Peer> {
         let member = members.iter().find(|member| member.node == view.node);
         Peer {
             id: view.node,
-            name: entry.map(|entry| entry.name.clone()).unwrap_or_default(),
-            url: entry.map(|entry| entry.candidate_url.clone()).unwrap_or_default(),
+            name: entry.map_or_default(|entry| entry.name.clone()),
+            url: entry.map_or_default(|entry| entry.candidate_url.clone()),
             connected: view.connected,
             confirming: view.confirming,
             never_linked: pending.iter().any(|(peer, _)| peer.id == view.node),

@@ -241,8 +241,7 @@ impl Deliveries {
     pub fn delivered(&self, log: &LogId) -> Watermark {
         self.logs
             .get(log)
-            .map(|tracked| tracked.cursor.delivered())
-            .unwrap_or_default()
+            .map_or_default(|tracked| tracked.cursor.delivered())
     }
 
     /// Returns the sequence up to which no record of `log` awaits delivery, or `None` until the centre has reported on

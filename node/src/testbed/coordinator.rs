@@ -61,8 +61,7 @@ impl Contents {
         self.logs
             .get(log)
             .and_then(|frames| frames.last())
-            .map(Watermark::after)
-            .unwrap_or_default()
+            .map_or_default(Watermark::after)
     }
 
     fn take(&mut self, log: LogId, frames: Vec<Bytes>) -> Down {

@@ -17,7 +17,7 @@ use protocol::{
     outline::{KindOf, ResponseKind},
     response::{PartResponse, Response, ResponseOf},
 };
-use rand::{Rng, RngCore};
+use rand::{Rng, RngExt};
 use serde::{Deserialize, Serialize};
 
 #[derive(Debug, Clone, Deserialize)]
@@ -127,7 +127,7 @@ pub fn any_response(kind: &ResponseKind, random: &mut impl Rng) -> Response {
 }
 
 fn any_of_one<P, K>(kind: &KindOf<K>, random: &mut impl Rng) -> ResponseOf<P> {
-    let some = |options: u8, max: u8, random: &mut dyn RngCore| -> Vec<OptionId> {
+    let some = |options: u8, max: u8, random: &mut dyn Rng| -> Vec<OptionId> {
         let count = random.random_range(1..=options.min(max).max(1));
         let chosen = rand::seq::index::sample(random, options.into(), count.into());
         chosen
@@ -162,7 +162,7 @@ fn any_of_one<P, K>(kind: &KindOf<K>, random: &mut impl Rng) -> ResponseOf<P> {
 }
 
 /// Generates a random submission id, in the hexadecimal form that the API accepts.
-pub fn submission_id(random: &mut impl RngCore) -> String {
+pub fn submission_id(random: &mut impl Rng) -> String {
     let mut bytes = [0; 16];
     random.fill_bytes(&mut bytes);
     hex::encode(bytes)

@@ -76,7 +76,7 @@ impl HttpBody for ReturnOnDrop {
     }
 
     fn size_hint(&self) -> SizeHint {
-        self.body.as_ref().map(HttpBody::size_hint).unwrap_or_default()
+        self.body.as_ref().map_or_default(HttpBody::size_hint)
     }
 }
 

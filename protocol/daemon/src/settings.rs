@@ -133,7 +133,7 @@ impl Settings {
         // Lossy extraction converts text from the environment to a number or a boolean where the struct expects one.
         self.merged
             .extract_lossy()
-            .map_err(|error| SettingsError::of_value(error, |key| self.origin_of(key), is_secret))
+            .map_err(|error| SettingsError::of_value(&error, |key| self.origin_of(key), is_secret))
     }
 
     /// Lists every key with its value and origin, sorted by key. The values of secrets are hidden.
@@ -167,7 +167,7 @@ impl Settings {
     fn merged_value(&self) -> Result<Value, SettingsError> {
         self.merged
             .extract()
-            .map_err(|error| SettingsError::of_value(error, |key| self.origin_of(key), is_secret))
+            .map_err(|error| SettingsError::of_value(&error, |key| self.origin_of(key), is_secret))
     }
 }
 

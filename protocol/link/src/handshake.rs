@@ -78,6 +78,5 @@ pub(crate) fn presented_chain(connection: &quinn::Connection) -> Vec<Certificate
     connection
         .peer_identity()
         .and_then(|identity| identity.downcast::<Vec<CertificateDer<'static>>>().ok())
-        .map(|chain| *chain)
-        .unwrap_or_default()
+        .map_or_default(|chain| *chain)
 }

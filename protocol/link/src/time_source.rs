@@ -25,7 +25,7 @@ impl TimeSource {
         machine: UnixTime,
         judge: impl Fn(UnixTime) -> Result<T, E>,
     ) -> Result<T, E> {
-        let candidates = self.0.as_ref().map(|source| source()).unwrap_or_default();
+        let candidates = self.0.as_ref().map_or_default(|source| source());
         let mut times = candidates.into_iter().map(unix_time);
         let first = judge(times.next().unwrap_or(machine));
         if first.is_ok() {

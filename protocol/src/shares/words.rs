@@ -70,11 +70,11 @@ impl fmt::Display for Share {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let content = content(self);
         let bytes = [&content[..], &check(&content)].concat();
-        for (place, pair) in bytes.chunks_exact(2).enumerate() {
+        for (place, pair) in bytes.as_chunks::<2>().0.iter().enumerate() {
             if place > 0 {
                 f.write_str(if place % 6 == 0 { "\n" } else { " " })?;
             }
-            let word = word(u16::from_be_bytes([pair[0], pair[1]]));
+            let word = word(u16::from_be_bytes(*pair));
             f.write_str(&String::from_utf8_lossy(&word))?;
         }
         Ok(())

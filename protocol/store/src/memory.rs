@@ -105,7 +105,7 @@ impl MemoryLog {
 
 impl Disk {
     fn head(&self) -> Watermark {
-        self.frames.last().map(Watermark::after).unwrap_or_default()
+        self.frames.last().map_or_default(Watermark::after)
     }
 
     /// Returns the first failure, if there was one. A failure is permanent.

@@ -37,7 +37,7 @@ pub fn set(file: &Path, key: &str, value: &str, loads: impl Fn(&Path) -> Result<
             Err(_) => {}
         }
     }
-    let why = refusal.map(|error| format!("{error:#}")).unwrap_or_default();
+    let why = refusal.map_or_default(|error| format!("{error:#}"));
     anyhow::bail!("nothing was changed: {}", why.replace(".trial.toml", ".toml"))
 }
 

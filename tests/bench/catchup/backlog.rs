@@ -13,7 +13,7 @@ use protocol::{
     time::{Instant, When},
     watermark::Watermark,
 };
-use rand::{Rng, SeedableRng, rngs::StdRng};
+use rand::{RngExt, SeedableRng, rngs::StdRng};
 use store::{
     durable::{Batch, Durable},
     frames::{FrameLog, OpenOutcome},

@@ -8,7 +8,7 @@ use std::{
 use anyhow::{Context, Result};
 use local::teacher::{Client, Given, any_response};
 use protocol::ids::ItemNo;
-use rand::{Rng, SeedableRng, rngs::StdRng};
+use rand::{RngExt, SeedableRng, rngs::StdRng};
 use serde_json::{Value, json};
 use tests::{cluster::eventually, crowd};
 use tokio::time::{Instant, sleep, sleep_until};

@@ -9,7 +9,7 @@ use std::{
 };
 
 use anyhow::{Context, Result, ensure};
-use rand::Rng;
+use rand::RngExt;
 use tests::{
     backup::{self, Drive},
     cluster::{Cluster, EVICT_EARLY, PATIENCE, until},

@@ -4,7 +4,7 @@
 use std::{cell::Cell, convert::Infallible, fmt::Write, sync::Arc, time::Duration};
 
 use anyhow::{Result, ensure};
-use rand::{Rng, SeedableRng, rngs::StdRng};
+use rand::{RngExt, SeedableRng, rngs::StdRng};
 use rustix::process::Signal;
 use tests::{
     backup::{self, Drive},

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use local::demo::relay::Line;
-use rand::Rng;
+use rand::RngExt;
 use tests::disk::{Keep, Taken};
 
 use super::district::{DISTRICT, District, NODE};

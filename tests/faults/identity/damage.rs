@@ -7,7 +7,7 @@ use std::{
 };
 
 use anyhow::Context;
-use rand::{Rng, rngs::StdRng, seq::IndexedRandom};
+use rand::{RngExt, rngs::StdRng, seq::IndexedRandom};
 
 /// Damages one file of a node's data directory; says what it did. The certificate and the configuration are left alone: a
 /// node without them cannot know who it is, and says so.

@@ -61,7 +61,7 @@ impl Few {
         let items: Vec<ItemNo> = self.campaign.exam.items.keys().copied().collect();
         for (client, seq) in self.clients.get_mut(district).context("a district")? {
             let mut responses = Vec::new();
-            for item in items.choose_multiple(&mut self.random, count) {
+            for item in items.sample(&mut self.random, count) {
                 let kind = &self.campaign.exam.items[item].kind;
                 responses.push(Given {
                     item: *item,

@@ -12,7 +12,7 @@ use protocol::{
     ids::{CandidateId, ItemNo, OptionId, SittingId},
     response::Response,
 };
-use rand::{Rng, seq::IteratorRandom};
+use rand::{Rng, RngExt, seq::IteratorRandom};
 use tests::{
     cluster::until,
     crowd::{self, RETRY_LIMIT, SignIn},

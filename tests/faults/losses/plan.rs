@@ -1,7 +1,7 @@
 //! Draws a story's steps. Without extra steps, each story still reaches every case of [`super::seen`].
 
 use rand::{
-    Rng,
+    Rng, RngExt,
     seq::{IndexedRandom, SliceRandom},
 };
 

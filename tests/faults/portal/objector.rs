@@ -10,7 +10,7 @@ use protocol::{
     ids::{CandidateId, ItemNo},
     time::Instant,
 };
-use rand::{Rng, SeedableRng, rngs::StdRng};
+use rand::{RngExt, SeedableRng, rngs::StdRng};
 use tests::{
     cluster::PATIENCE,
     portal::{Failure, Portal, Visitor, sample, synthetic},

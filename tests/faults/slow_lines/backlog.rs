@@ -11,7 +11,7 @@ use protocol::{
     response::Response,
     wire::{centre::Up, chain::Chain},
 };
-use rand::{Rng, SeedableRng, rngs::StdRng, seq::IndexedRandom};
+use rand::{RngExt, SeedableRng, rngs::StdRng, seq::IndexedRandom};
 use serde_json::Value;
 use tests::{
     cluster::{Cluster, eventually},

@@ -5,7 +5,7 @@ use std::{fmt::Write, process::Stdio};
 
 use anyhow::{Context, ensure};
 use local::demo::{line::Line, plan::NodePlan};
-use rand::RngCore;
+use rand::Rng;
 use serde_json::Value;
 use tests::{cluster::Cluster, crowd};
 use tokio::time::Instant;

@@ -16,7 +16,7 @@ use protocol::{
     time::Instant,
     token::AttemptClaim,
 };
-use rand::Rng;
+use rand::RngExt;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{

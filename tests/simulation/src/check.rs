@@ -113,7 +113,7 @@ impl World {
             }
         }
         for node in &self.nodes {
-            let held = node.live.as_ref().map(|live| live.logs()).unwrap_or_default();
+            let held = node.live.as_ref().map_or_default(|live| live.logs());
             let lacking = heads
                 .iter()
                 .find(|(log, head)| held.get(log).copied().unwrap_or_default() < **head);
@@ -140,7 +140,7 @@ impl World {
             let key = key_of(candidate.number);
             let of_centre = |index: usize| {
                 let state = self.centres[index].state.as_ref();
-                state.map(|state| merged(state, key)).unwrap_or_default()
+                state.map_or_default(|state| merged(state, key))
             };
             let merged = of_centre(0);
             check_told(candidate, &merged, step);

@@ -1,6 +1,6 @@
 //! The network of the simulated world: who reaches whom, what is lost, doubled and overtaken.
 
-use rand::{Rng, rngs::StdRng};
+use rand::{RngExt, rngs::StdRng};
 
 use super::{event::Party, step::Tally};
 

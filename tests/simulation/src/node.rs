@@ -14,7 +14,7 @@ use protocol::{
     time::{ClockSample, Instant, When},
     watermark::Watermark,
 };
-use rand::Rng;
+use rand::RngExt;
 use store::{SyncMode, frames::FrameStore, memory::MemoryLog};
 
 use super::{
@@ -292,9 +292,7 @@ impl Live {
                 (copied.unwrap_or_default(), disk.copies.get(log))
             }
         };
-        let mut frames = source
-            .map(|log| log.read_some(from, frames_max))
-            .unwrap_or_default();
+        let mut frames = source.map_or_default(|log| log.read_some(from, frames_max));
         frames.retain(|frame| frame.last() <= durable);
         frames
     }

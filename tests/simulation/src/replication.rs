@@ -90,7 +90,7 @@ impl Node {
             PeerMessage::Copied(watermark) => self.receive_copied(connection, log, watermark, step),
             PeerMessage::Closed => self.close(connection, log, step),
             PeerMessage::AskLogs => {
-                let logs = self.live.as_ref().map(|live| live.logs()).unwrap_or_default();
+                let logs = self.live.as_ref().map_or_default(|live| live.logs());
                 let logs = logs.into_iter().map(|(log, sequence)| {
                     (
                         log,
@@ -127,7 +127,7 @@ impl Node {
             .copies
             .get(log)
             .and_then(|copy| copy.read_some(durable, 1).pop());
-        frame.as_ref().map(Watermark::after).unwrap_or_default()
+        frame.as_ref().map_or_default(Watermark::after)
     }
 
     /// Takes a frame into the copies; it is confirmed once it is on the disk.

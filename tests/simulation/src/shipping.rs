@@ -4,7 +4,7 @@ use protocol::{
     ids::Sequence,
     wire::centre::{Down, Refusal, Up},
 };
-use rand::Rng;
+use rand::RngExt;
 
 use super::{
     event::{Event, Party, Upward},

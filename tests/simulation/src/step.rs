@@ -1,7 +1,7 @@
 //! What a part of the world gets when an event reaches it: the time, the dice, the rules that hold; and where it puts
 //! what it wants to happen next.
 
-use rand::{Rng, rngs::StdRng};
+use rand::{RngExt, rngs::StdRng};
 
 use super::event::{Event, Party};
 

@@ -1,6 +1,6 @@
 //! What goes wrong in the simulated world, and how it ends.
 
-use rand::Rng;
+use rand::RngExt;
 
 use super::{event::Event, exam, network::Network, node::End, step::Step, world::World};
 

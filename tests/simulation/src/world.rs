@@ -40,7 +40,7 @@ pub struct World {
     pub(super) wrong: Vec<String>,
     schedule: Schedule,
     now_ms: u64,
-    rng: StdRng,
+    rng: Option<StdRng>,
     broken: Option<BrokenRule>,
 }
 
@@ -68,7 +68,7 @@ impl World {
             wrong: Vec::new(),
             schedule: Schedule::default(),
             now_ms: 0,
-            rng: StdRng::seed_from_u64(seed),
+            rng: Some(StdRng::seed_from_u64(seed)),
             broken,
         }
     }
@@ -149,7 +149,8 @@ impl World {
     }
 
     fn with_step(&mut self, tally: &mut Tally, act: impl FnOnce(&mut Self, &mut Step<'_>)) {
-        let mut rng = self.rng.clone();
+        // `act` borrows the whole world, so the generator is taken out of it meanwhile.
+        let mut rng = self.rng.take().expect("steps do not nest");
         let (mut outs, mut wrong) = (Vec::new(), Vec::new());
         let mut step = Step {
             now_ms: self.now_ms,
@@ -176,7 +177,7 @@ impl World {
                 }
             }
         }
-        self.rng = rng;
+        self.rng = Some(rng);
         self.wrong.append(&mut wrong);
     }
 

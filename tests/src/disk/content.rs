@@ -1,7 +1,7 @@
 //! What one file holds: what readers see now, what lies on the platter, and the writes between the two. Pure; used by
 //! [`super::image`] alone. Only [`Content::sync`] moves bytes to the platter.
 
-use rand::Rng;
+use rand::{Rng, RngExt};
 
 /// What a disk writes whole or not at all, in bytes.
 pub const SECTOR_BYTES: usize = 512;

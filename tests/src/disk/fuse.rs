@@ -4,9 +4,10 @@
 use std::{ffi::OsStr, sync::Arc, time::Duration, time::UNIX_EPOCH};
 
 use fuser::{
-    BsdFileFlags, Errno, FileAttr, FileHandle, FileType, Filesystem, FopenFlags, Generation, INodeNo,
-    KernelConfig, LockOwner, OpenFlags, RenameFlags, ReplyAttr, ReplyCreate, ReplyData, ReplyDirectory,
-    ReplyEmpty, ReplyEntry, ReplyOpen, ReplyStatfs, ReplyWrite, Request, TimeOrNow, WriteFlags,
+    Errno, FileAttr, FileHandle, FileType, Filesystem, FopenFlags, Generation, INodeNo, KernelConfig,
+    LockOwner, Mode, OpenFlags, Owner, RenameFlags, ReplyAttr, ReplyCreate, ReplyData, ReplyDirectory,
+    ReplyEmpty, ReplyEntry, ReplyOpen, ReplyStatfs, ReplyWrite, Request, SecurityContext, SetAttr,
+    WriteFlags,
 };
 
 use super::{
@@ -139,10 +140,10 @@ impl Mounted {
         written
     }
 
-    fn set(&self, inode: Inode, mode: Option<u32>, size: Option<u64>) -> Answer<FileAttr> {
+    fn set(&self, inode: Inode, mode: Option<Mode>, size: Option<u64>) -> Answer<FileAttr> {
         let mut state = self.0.state();
         if let Some(mode) = mode {
-            state.image.entry_mut(inode)?.mode = (mode & 0o7777) as u16;
+            state.image.entry_mut(inode)?.mode = mode.bits() & 0o7777;
         }
         if let Some(size) = size {
             state.image.resize(inode, size as usize)?;
@@ -209,30 +210,35 @@ impl Filesystem for Mounted {
         &self,
         request: &Request,
         ino: INodeNo,
-        mode: Option<u32>,
-        _uid: Option<u32>,
-        _gid: Option<u32>,
-        size: Option<u64>,
-        _atime: Option<TimeOrNow>,
-        _mtime: Option<TimeOrNow>,
-        _ctime: Option<std::time::SystemTime>,
-        _fh: Option<FileHandle>,
-        _crtime: Option<std::time::SystemTime>,
-        _chgtime: Option<std::time::SystemTime>,
-        _bkuptime: Option<std::time::SystemTime>,
-        _flags: Option<BsdFileFlags>,
+        wanted: SetAttr,
+        _: Option<FileHandle>,
+        _: bool,
         reply: ReplyAttr,
     ) {
         if let Err(errno) = self.step(request, None) {
             return reply.error(errno);
         }
-        attr(reply, self.set(ino.0, mode, size));
+        attr(reply, self.set(ino.0, wanted.mode, wanted.size));
     }
 
-    fn mkdir(&self, _: &Request, parent: INodeNo, name: &OsStr, mode: u32, umask: u32, reply: ReplyEntry) {
+    fn mkdir(
+        &self,
+        _: &Request,
+        parent: INodeNo,
+        name: &OsStr,
+        mode: Mode,
+        umask: Mode,
+        _: Owner,
+        _: &[SecurityContext<'_>],
+        reply: ReplyEntry,
+    ) {
         entry(
             reply,
-            self.make(parent, name, Entry::directory((mode & !umask & 0o7777) as u16)),
+            self.make(
+                parent,
+                name,
+                Entry::directory(mode.bits() & !umask.bits() & 0o7777),
+            ),
         );
     }
 
@@ -241,15 +247,18 @@ impl Filesystem for Mounted {
         request: &Request,
         parent: INodeNo,
         name: &OsStr,
-        mode: u32,
-        umask: u32,
-        _flags: i32,
+        mode: Mode,
+        umask: Mode,
+        _: OpenFlags,
+        _: bool,
+        _: Owner,
+        _: &[SecurityContext<'_>],
         reply: ReplyCreate,
     ) {
         if let Err(errno) = self.step(request, Some(name)) {
             return reply.error(errno);
         }
-        match self.make(parent, name, Entry::file((mode & !umask & 0o7777) as u16)) {
+        match self.make(parent, name, Entry::file(mode.bits() & !umask.bits() & 0o7777)) {
             Ok(made) => reply.created(&REMEMBER, &made, Generation(0), FileHandle(0), DIRECT),
             Err(refusal) => reply.error(errno(refusal)),
         }
@@ -274,6 +283,7 @@ impl Filesystem for Mounted {
         newparent: INodeNo,
         newname: &OsStr,
         flags: RenameFlags,
+        _: Option<Owner>,
         reply: ReplyEmpty,
     ) {
         if let Err(errno) = self.step(request, None) {
@@ -291,7 +301,7 @@ impl Filesystem for Mounted {
         empty(reply, done);
     }
 
-    fn open(&self, _: &Request, _: INodeNo, _: OpenFlags, reply: ReplyOpen) {
+    fn open(&self, _: &Request, _: INodeNo, _: OpenFlags, _: bool, reply: ReplyOpen) {
         reply.opened(FileHandle(0), DIRECT);
     }
 

@@ -11,7 +11,7 @@ use std::{
     ffi::{OsStr, OsString},
 };
 
-use rand::Rng;
+use rand::{Rng, RngExt};
 
 use super::content::{Content, Keep, Taken};
 

@@ -125,7 +125,7 @@ pub async fn heads_are_equal_at(
                 sequence: serde_json::from_value(log["head"].clone()).context("a node's head")?,
                 hash: serde_json::from_value(log["hash"].clone()).context("its hash")?,
             };
-            let central = logs.get(name).map(|log| log.watermark).unwrap_or_default();
+            let central = logs.get(name).map_or_default(|log| log.watermark);
             ensure!(
                 central == head,
                 "{}: {name} ends at {head:?} there, at the centre at {central:?}",

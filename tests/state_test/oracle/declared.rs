@@ -131,7 +131,7 @@ pub(crate) fn list(model: Model, phase: Phase, table: impl Read) -> Result<u64> 
             ];
             let declared = [Some(one.total), Some(one.max), one.needed, Some(one.rank)].map(|figure| {
                 let declared = figure.filter(|_| ![WITHHELD, CANCELLED].contains(&one.status));
-                declared.map(|figure| figure.to_string()).unwrap_or_default()
+                declared.map_or_default(|figure| figure.to_string())
             });
             ensure!(
                 [number, category, medium, status] == words.map(str::as_bytes)

@@ -3,7 +3,7 @@
 use std::{borrow::Cow, time::Duration};
 
 use ::tests::http::Failure;
-use rand::Rng;
+use rand::{Rng, RngExt};
 use serde::Deserialize;
 
 /// The longest wait that a node can ask for.

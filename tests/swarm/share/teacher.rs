@@ -7,7 +7,7 @@ mod steps;
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
 use protocol::outline::ResponseKind;
-use rand::{Rng, SeedableRng, rngs::SmallRng};
+use rand::{RngExt, SeedableRng, rngs::SmallRng};
 use tokio::time::Instant;
 
 use super::{client::Client, request_error::RequestError};

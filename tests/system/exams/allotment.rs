@@ -9,7 +9,7 @@ use std::{
 };
 
 use anyhow::ensure;
-use rand::{Rng, SeedableRng, rngs::StdRng};
+use rand::{RngExt, SeedableRng, rngs::StdRng};
 use tests::{cluster::Cluster, crowd, exam::Exam};
 use tokio::time::Instant;
 

@@ -6,7 +6,7 @@ use anyhow::{Context, Result, ensure};
 use futures::future::{join_all, try_join_all};
 use local::teacher::{Client, Given, any_response, submission_id};
 use protocol::ids::{CandidateId, ItemNo, SittingId};
-use rand::{Rng, SeedableRng, rngs::StdRng};
+use rand::{RngExt, SeedableRng, rngs::StdRng};
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 use tests::{

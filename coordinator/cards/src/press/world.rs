@@ -4,8 +4,8 @@
 use typst::{
     Library, World,
     diag::{FileError, FileResult},
-    foundations::{Bytes, Datetime},
-    syntax::{FileId, Source, VirtualPath},
+    foundations::{Bytes, Datetime, Duration},
+    syntax::{FileId, RootedPath, Source, VirtualPath, VirtualRoot},
     text::{Font, FontBook},
     utils::LazyHash,
 };
@@ -26,8 +26,9 @@ pub(super) fn form() -> Source {
     Source::new(id(FORM_PATH), FORM.to_owned())
 }
 
-fn id(path: &str) -> FileId {
-    FileId::new(None, VirtualPath::new(path))
+fn id(path: &'static str) -> FileId {
+    let path = VirtualPath::new(path).expect("the path is a plain file name");
+    RootedPath::new(VirtualRoot::Project, path).intern()
 }
 
 impl<'a> BatchWorld<'a> {
@@ -37,7 +38,7 @@ impl<'a> BatchWorld<'a> {
 
     /// Returns a photo, which the template requests with the candidate's number as the file name.
     fn photo(&self, wanted: FileId) -> Option<Bytes> {
-        let number = wanted.vpath().as_rootless_path().to_str()?.parse().ok()?;
+        let number = wanted.vpath().get_without_slash().parse().ok()?;
         Some(self.photos?.get(&number)?.0.clone())
     }
 }
@@ -75,7 +76,7 @@ impl World for BatchWorld<'_> {
         self.press.fonts.font(index)
     }
 
-    fn today(&self, _offset: Option<i64>) -> Option<Datetime> {
+    fn today(&self, _offset: Option<Duration>) -> Option<Datetime> {
         None
     }
 }

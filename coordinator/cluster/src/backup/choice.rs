@@ -73,10 +73,7 @@ impl Found {
     }
 
     pub(super) fn history(&self) -> History {
-        self.label
-            .as_ref()
-            .map(|label| label.history.clone())
-            .unwrap_or_default()
+        self.label.as_ref().map_or_default(|label| label.history.clone())
     }
 
     pub(super) fn has_history_of(&self, other: &Self) -> bool {

@@ -194,10 +194,7 @@ impl Full {
         }
         crate::drive_files::write(
             &self.path.join(CHECKED),
-            passed
-                .map(|(at, _)| at.0.to_string())
-                .unwrap_or_default()
-                .as_bytes(),
+            passed.map_or_default(|(at, _)| at.0.to_string()).as_bytes(),
         )
     }
 }

@@ -31,7 +31,7 @@ pub(super) fn position(backup: &ContinuousBackup, target: &Target) -> Result<(Se
     let last = end
         .max(series.fulls.last().map(|full| full.position))
         .unwrap_or_default();
-    let history = label.as_ref().map(|label| label.history.id).unwrap_or_default();
+    let history = label.as_ref().map_or_default(|label| label.history.id);
     if record.history != history || last.index > record.written_max.min(applied) {
         tracing::warn!(
             series = record.series,

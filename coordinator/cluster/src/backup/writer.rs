@@ -66,7 +66,7 @@ impl<'a> Writer<'a> {
         })?;
         let file = SegmentWriter::create(&series.path, after, &backup.key)?;
         let mut progress = target.progress();
-        progress.newest_full = series.fulls.last().map(|full| full.position).unwrap_or_default();
+        progress.newest_full = series.fulls.last().map_or_default(|full| full.position);
         progress.is_read_through = false;
         drop(progress);
         let writer = Self {

@@ -3,7 +3,7 @@
 
 use std::fmt;
 
-use jiff::Zoned;
+use jiff::ZonedDateTime;
 use serde::Serialize;
 
 use super::{
@@ -215,7 +215,7 @@ impl ExamText {
         phrases: &Phrases,
     ) -> Option<()> {
         let opens = when::in_zone(times.opens_ms, zone)?;
-        let day = |at: &Zoned| when::day(at, words);
+        let day = |at: &ZonedDateTime| when::day(at, words);
         // A time that is not on the opening day is printed with its date.
         let clock = |ms: i64| {
             let at = when::in_zone(ms, zone)?;

@@ -1,6 +1,6 @@
 //! Formats timestamps for cards, in the installation's time zone, wherever the cards are made.
 
-use jiff::{Timestamp, Zoned, tz::TimeZone};
+use jiff::{Timestamp, ZonedDateTime, tz::TimeZone};
 
 use crate::words::Words;
 
@@ -18,13 +18,13 @@ pub fn shown(ms: i64, words: &Words) -> Option<String> {
 }
 
 /// Returns `None` if `ms` is out of range or the zone is unknown. Without a zone it uses India's.
-pub(crate) fn in_zone(ms: i64, zone: Option<&str>) -> Option<Zoned> {
+pub(crate) fn in_zone(ms: i64, zone: Option<&str>) -> Option<ZonedDateTime> {
     let zone = TimeZone::get(zone.unwrap_or(ZONE)).ok()?;
-    Some(Timestamp::from_millisecond(ms).ok()?.to_zoned(zone))
+    Some(Timestamp::from_millisecond(ms).ok()?.to_zoned_datetime(zone))
 }
 
 /// Formats the date as in `31 January 2027`.
-pub(crate) fn day(at: &Zoned, words: &Words) -> Option<String> {
+pub(crate) fn day(at: &ZonedDateTime, words: &Words) -> Option<String> {
     let month = words
         .months
         .get(usize::try_from(at.month()).ok()?.checked_sub(1)?)?;

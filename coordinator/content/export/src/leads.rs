@@ -66,7 +66,7 @@ fn row(
         .find(|case| case.candidates.contains(&person.number));
     let decided = case.filter(|case| case.outcome.is_some());
     [
-        case.map(|case| case.id.clone()).unwrap_or_default(),
+        case.map_or_default(|case| case.id.clone()),
         kind.into(),
         lead.candidates.len().to_string(),
         number.to_string(),
@@ -86,7 +86,7 @@ fn row(
         format!("{:.1e}", finding.p_value),
         format!("{:.2}", screening.false_leads),
         format!("{:.1e}", finding.false_leads),
-        decided.map(LeadCase::status).unwrap_or_default().into(),
+        decided.map_or_default(LeadCase::status).into(),
         in_groups(&person.choices),
     ]
 }

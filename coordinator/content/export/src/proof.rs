@@ -46,12 +46,7 @@ impl<'a> Line<'a> {
 /// `key`. The key also supplies the letter that each option had in its source file.
 pub fn page(paper: &Paper, key: Option<&AnswerKey>, has_solutions: bool) -> String {
     let main = paper.languages.first().map_or("en", String::as_str);
-    let title = paper
-        .title
-        .values()
-        .next()
-        .map(|title| escaped(title))
-        .unwrap_or_default();
+    let title = paper.title.values().next().map_or_default(|title| escaped(title));
     let writer = Writer { paper };
     let mut page = format!(
         "{BEGINNING}\n<html lang=\"{main}\"><head><meta charset=\"utf-8\"><title>{title}</title><style>{STYLE}</style></head>\
@@ -139,8 +134,7 @@ fn question(item: &Item, key: Option<&AnswerKey>, writer: &Writer<'_>) -> String
     };
     let in_section = key
         .and_then(|key| key.number_in_section(item.no))
-        .map(|number| format!(" (number {} in its section)", escaped(number)))
-        .unwrap_or_default();
+        .map_or_default(|number| format!(" (number {} in its section)", escaped(number)));
     let html = format!(
         "<article><h3>{}{in_section}</h3><p class=\"worth\">{} {}{penalty}; {}{fixed}</p>",
         item.no,
@@ -325,20 +319,16 @@ fn solutions(paper: &Paper, key: &AnswerKey) -> String {
             .items
             .get(&item.no)
             .map(|key| words(item, key, &paper.languages));
-        let letters = key
-            .items
-            .get(&item.no)
-            .map(
-                |item_key| match key.layout.as_ref().and_then(|layout| layout.pairs.get(&item.no)) {
-                    Some(lines) => pair_places(lines, item_key),
-                    None => letters(item, item_key),
-                },
-            )
-            .unwrap_or_default();
+        let letters = key.items.get(&item.no).map_or_default(|item_key| {
+            match key.layout.as_ref().and_then(|layout| layout.pairs.get(&item.no)) {
+                Some(lines) => pair_places(lines, item_key),
+                None => letters(item, item_key),
+            }
+        });
         row(&item.no.to_string(), &letters, &right.unwrap_or_default());
     }
     for section in key.sections.iter().filter(|section| section.minimum.is_some()) {
-        let least = section.minimum.map(|marks| marks.to_string()).unwrap_or_default();
+        let least = section.minimum.map_or_default(|marks| marks.to_string());
         row(
             "",
             "",

@@ -93,11 +93,9 @@ pub fn read(bytes: &[u8]) -> Result<Vec<MarkedScript>, ImportErrors> {
                 script: row.cell(script).to_owned(),
                 marks: crate::text::numbers::marks(&row.number(marks))
                     .map_or_else(|_| row.number(marks), |marks| marks.to_string()),
-                max: max.map(|place| row.number(place)).unwrap_or_default(),
-                marker: marker
-                    .map(|place| readable_name(row.cell(place)))
-                    .unwrap_or_default(),
-                revision: revision.map(|place| row.number(place)).unwrap_or_default(),
+                max: max.map_or_default(|place| row.number(place)),
+                marker: marker.map_or_default(|place| readable_name(row.cell(place))),
+                revision: revision.map_or_default(|place| row.number(place)),
             });
         }
     }

@@ -112,8 +112,7 @@ impl Place {
     /// if the candidate is new or moves to another district.
     fn kept(held: Option<&RosterRow>, district: Option<DistrictId>) -> Self {
         held.filter(|held| Some(held.district) == district)
-            .map(|held| held.place.clone())
-            .unwrap_or_default()
+            .map_or_default(|held| held.place.clone())
     }
 }
 

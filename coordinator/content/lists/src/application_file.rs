@@ -319,7 +319,7 @@ pub(crate) fn answered_patch(
         .map(|name| known.exam(name))
         .transpose()
         .map_err(|error| whole(error.0))?;
-    let sittings = sittings.map(|exam| exam.sittings.clone()).unwrap_or_default();
+    let sittings = sittings.map_or_default(|exam| exam.sittings.clone());
     let exam = ExamRow {
         name: exam.unwrap_or("exam").to_owned(),
         sittings,

@@ -111,8 +111,7 @@ pub fn normalised(mut new: NewDetails) -> Result<NewDetails, String> {
     let first_error = |errors: Vec<InputError>| {
         errors
             .first()
-            .map(|one| refused(number, &one.column, &one.problem))
-            .unwrap_or_default()
+            .map_or_default(|one| refused(number, &one.column, &one.problem))
     };
     let mut as_read = read(&file).map_err(first_error)?.pop().unwrap_or_default();
     for ((_, own), (_, read)) in texts(&mut new).into_iter().zip(texts(&mut as_read)) {

@@ -130,10 +130,7 @@ impl NamesFile {
         self.skipped.extend(list.skipped);
         self.batch_columns.extend(list.batch_columns);
         self.doubted.extend(doubted(&list.rows, &list.further));
-        let sheet = list
-            .sheet
-            .map(|name| format!("Sheet \"{name}\": "))
-            .unwrap_or_default();
+        let sheet = list.sheet.map_or_default(|name| format!("Sheet \"{name}\": "));
         let (mut errors, mut first_lines) = (Vec::new(), BTreeMap::new());
         for (line, cells) in list.rows {
             let taken = person(&cells).and_then(|patch| {

@@ -146,7 +146,7 @@ fn attendance(found: &Attendance) -> String {
     let unchecked = found
         .unchecked
         .iter()
-        .map(|one| row(one, one.door.map(|door| door.to_string()).unwrap_or_default()));
+        .map(|one| row(one, one.door.map_or_default(|door| door.to_string())));
     let corrected = found
         .corrected
         .iter()

@@ -65,7 +65,7 @@ pub(crate) fn read(path: &Path, what: &str) -> Result<String, Failure> {
     } else {
         Vec::new()
     };
-    let token = str::from_utf8(&bytes).map(str::trim).unwrap_or_default();
+    let token = str::from_utf8(&bytes).map_or_default(str::trim);
     if token.is_empty() || !token.bytes().all(|byte| byte.is_ascii_graphic()) {
         return Err(Failure::Usage(format!("{} does not hold {what}", path.display())));
     }

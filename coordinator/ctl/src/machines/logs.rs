@@ -86,8 +86,7 @@ pub(crate) async fn run(command: LogCommand, client: &Client, output: &Output) -
                             row.hash.clone(),
                             row.signed_head
                                 .as_ref()
-                                .map(|head| head.sequence.to_string())
-                                .unwrap_or_default(),
+                                .map_or_default(|head| head.sequence.to_string()),
                         ]
                     }),
                 )

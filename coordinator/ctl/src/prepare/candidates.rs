@@ -269,10 +269,7 @@ fn in_exam(row: &RegistrationRow, name: &str) -> String {
         ("roll", row.roll.clone()),
         ("asked for", row.preferences.join(", ")),
         ("district", row.district.clone()),
-        (
-            "sitting",
-            row.sitting.map(|id| id.to_string()).unwrap_or_default(),
-        ),
+        ("sitting", row.sitting.map_or_default(|id| id.to_string())),
         ("exam centre", row.venue.clone()),
         ("hall", row.hall.clone()),
         ("seat", row.seat.clone()),
@@ -289,7 +286,7 @@ fn in_exam(row: &RegistrationRow, name: &str) -> String {
         ("born", details.date_of_birth),
         ("mother", details.mothers_name),
         ("admit card", card.unwrap_or_default().to_owned()),
-        ("removed", row.removed.as_ref().map(removal).unwrap_or_default()),
+        ("removed", row.removed.as_ref().map_or_default(removal)),
     ];
     section(format!("exam {}, {}", row.exam, row.title), fields)
 }
@@ -386,11 +383,7 @@ fn exam(exam: &CandidateExam, current_name: &str) -> String {
             .map(|_| ("electives", choices::listed(&exam.electives))),
     );
     fields.extend(exam.notes.iter().map(|note| ("note", note.clone())));
-    let of = exam
-        .exam
-        .as_ref()
-        .map(|name| format!(" of {name}"))
-        .unwrap_or_default();
+    let of = exam.exam.as_ref().map_or_default(|name| format!(" of {name}"));
     section(
         format!("sitting {}{of}, {}: {status}", exam.sitting, exam.title),
         fields,

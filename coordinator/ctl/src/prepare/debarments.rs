@@ -247,7 +247,7 @@ fn list(found: &DebarmentList) -> String {
 }
 
 fn cells(one: &Debarment) -> Vec<String> {
-    let number = one.number.map(|id| id.to_string()).unwrap_or_default();
+    let number = one.number.map_or_default(|id| id.to_string());
     [
         &number,
         &one.application,

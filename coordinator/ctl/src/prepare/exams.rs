@@ -118,10 +118,7 @@ async fn seb_files(options: SebOptions, client: &Client, output: &Output) -> Res
         district,
         screen_reader,
     } = options;
-    let within = district
-        .as_ref()
-        .map(|name| format!(" in {name}"))
-        .unwrap_or_default();
+    let within = district.as_ref().map_or_default(|name| format!(" in {name}"));
     let files = client
         .call(ListSebFiles {
             exam: name,

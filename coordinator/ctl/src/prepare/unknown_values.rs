@@ -28,8 +28,7 @@ pub(crate) fn ask(questions: &[Question], file: &Path, output: &Output) -> Resul
         let default = question
             .suggestion
             .as_ref()
-            .map(|means| format!(" [{means}]"))
-            .unwrap_or_default();
+            .map_or_default(|means| format!(" [{means}]"));
         let Some(typed) = output.ask(&format!(
             "{} ({}). What does it mean?{default} ",
             stated(question),

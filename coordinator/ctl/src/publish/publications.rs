@@ -167,10 +167,7 @@ async fn list(options: &ListOptions, client: &Client, output: &Output) -> Result
         .iter()
         .rfind(|row| options.number.is_none_or(|number| number == row.number))
     else {
-        let which = options
-            .number
-            .map(|number| format!(" {number}"))
-            .unwrap_or_default();
+        let which = options.number.map_or_default(|number| format!(" {number}"));
         return Err(Failure::conflict(format!(
             "exam {exam} has no publication{which}; `exam publications {exam}` lists them"
         )));

@@ -120,7 +120,7 @@ fn text(found: &ExamsReport) -> String {
             let first = [name, report.weakest_of(row).unwrap_or_default().to_owned()];
             first
                 .into_iter()
-                .chain(cells(row).map(|figure| figure.map(cell).unwrap_or_default()))
+                .chain(cells(row).map(|figure| figure.map_or_default(cell)))
                 .collect()
         });
         let gain = if report.has_gain {

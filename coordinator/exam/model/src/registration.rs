@@ -219,11 +219,8 @@ impl Registration {
             ("name", self.name.clone()),
             ("roll", self.roll.clone()),
             ("preferences", preferences.join(", ")),
-            ("district", self.district.map(district_name).unwrap_or_default()),
-            (
-                "sitting",
-                self.sitting.map(|id| id.to_string()).unwrap_or_default(),
-            ),
+            ("district", self.district.map_or_default(district_name)),
+            ("sitting", self.sitting.map_or_default(|id| id.to_string())),
             ("venue", self.seat.hall.centre.clone()),
             ("hall", self.seat.hall.name.clone()),
             ("seat", self.seat.label.clone()),

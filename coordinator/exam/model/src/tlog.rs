@@ -4,7 +4,7 @@
 use std::{collections::BTreeSet, fmt};
 
 use base64::{Engine as _, engine::general_purpose::STANDARD};
-use ed25519_dalek::{SignatureError, Signer as _, SigningKey};
+use ed25519_dalek::SigningKey;
 use protocol::hash::Hash;
 use signed_note::{Note, NoteError, Signer, StandardSigner, StandardVerifier, Verifier, VerifierList};
 
@@ -64,28 +64,15 @@ impl BoardKey {
 
     /// Returns the public key as a C2SP verifier key, the form that manifests contain.
     pub fn public(&self) -> String {
-        signed_note::new_ed25519_verifier_key(BOARD_KEY_NAME, &self.0.verifying_key())
+        encode_keys(BOARD_KEY_NAME, &self.0).1
     }
 
     /// Signs a checkpoint, and returns the signed note. Signing is deterministic.
     pub fn sign(&self, checkpoint: &Checkpoint) -> Result<String, TlogError> {
         let Checkpoint { origin, size, root } = checkpoint;
         let text = format!("{origin}\n{size}\n{}\n", STANDARD.encode(root.0));
-        signed(Note::new(text.as_bytes(), &[]).map_err(malformed)?, self)
-    }
-}
-
-impl Signer for BoardKey {
-    fn name(&self) -> &'static str {
-        BOARD_KEY_NAME
-    }
-
-    fn key_id(&self) -> u32 {
-        key_id(BOARD_KEY_NAME, &self.0)
-    }
-
-    fn sign(&self, message: &[u8]) -> Result<Vec<u8>, SignatureError> {
-        Ok(self.0.try_sign(message)?.to_vec())
+        let signer = StandardSigner::new(&encode_keys(BOARD_KEY_NAME, &self.0).0).map_err(malformed)?;
+        signed(Note::new(text.as_bytes(), &[]).map_err(malformed)?, &signer)
     }
 }
 
@@ -228,12 +215,7 @@ pub fn new_key(name: &str, secret: [u8; 32]) -> Result<(String, String), TlogErr
             "a key needs a name of its own without spaces or +, such as observer.example.org",
         ));
     }
-    let key = SigningKey::from_bytes(&secret);
-    let encoded = STANDARD.encode([&[ED25519][..], &secret].concat());
-    Ok((
-        format!("PRIVATE+KEY+{name}+{:08x}+{encoded}", key_id(name, &key)),
-        signed_note::new_ed25519_verifier_key(name, &key.verifying_key()),
-    ))
+    Ok(encode_keys(name, &SigningKey::from_bytes(&secret)))
 }
 
 fn signed(mut note: Note, signer: &dyn Signer) -> Result<String, TlogError> {
@@ -241,8 +223,13 @@ fn signed(mut note: Note, signer: &dyn Signer) -> Result<String, TlogError> {
     Ok(String::from_utf8_lossy(&note.to_bytes()).into_owned())
 }
 
-fn key_id(name: &str, key: &SigningKey) -> u32 {
-    signed_note::key_id(name, &[&[ED25519][..], key.verifying_key().as_bytes()].concat())
+/// Returns a key's signer key and verifier key, as the signed note format writes them.
+fn encode_keys(name: &str, key: &SigningKey) -> (String, String) {
+    let [secret, public] =
+        [key.to_bytes(), key.verifying_key().to_bytes()].map(|bytes| [&[ED25519][..], &bytes].concat());
+    let id = signed_note::key_id(name, &public);
+    let encode = |bytes| format!("{name}+{id:08x}+{}", STANDARD.encode(bytes));
+    (format!("PRIVATE+KEY+{}", encode(secret)), encode(public))
 }
 
 fn decimal(text: &str) -> Result<u64, TlogError> {

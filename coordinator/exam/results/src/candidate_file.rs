@@ -218,7 +218,7 @@ fn compute_again(
     Err(Error(format!(
         "the declared result ({}, {}) is not what the sheet, the key and the rules give ({}, {})",
         declared.marks.plus(declared.awarded),
-        status.map(|one| one.to_string()).unwrap_or_default(),
+        status.map_or_default(|one| one.to_string()),
         marks.unwrap_or_default().plus(row.awarded),
         row.status
     )))

@@ -203,7 +203,7 @@ pub struct Ruling {
 impl Inputs {
     /// Returns the rules in force, which are the default rules until officers have set any.
     pub fn current_rules(&self) -> Rules {
-        self.rules.last().map(|one| one.rules.clone()).unwrap_or_default()
+        self.rules.last().map_or_default(|one| one.rules.clone())
     }
 
     /// Returns the highest `normalise_anew_after` in any version of the rules, or 0 if none has it. Scales frozen by

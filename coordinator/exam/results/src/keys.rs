@@ -162,7 +162,7 @@ impl KeyPart {
     /// Describes this part of the key `rules` in English, for a reader who lacks the paper.
     pub fn words(&self, rules: KeyRules<'_>) -> String {
         match self {
-            Self::Item(no) => rules.item(*no).map(item_words).unwrap_or_default(),
+            Self::Item(no) => rules.item(*no).map_or_default(item_words),
             Self::Minimum(name) => {
                 let section = rules.key.sections.iter().find(|one| one.name == *name);
                 section
@@ -196,7 +196,7 @@ fn item_words(
     };
     let accepted: Vec<_> = [&item.key].into_iter().chain(&item.also).map(words).collect();
     let penalty = Some(item.penalty).filter(|one| *one != papers::Marks::ZERO);
-    let penalty = penalty.map(|one| format!(", penalty {one}")).unwrap_or_default();
+    let penalty = penalty.map_or_default(|one| format!(", penalty {one}"));
     match item.standing {
         ItemStatus::Dropped if cancellation.is_some() => {
             format!("spread over the rest of its section (worth {})", item.marks)

@@ -373,7 +373,7 @@ impl<'a> Form<'a> {
         marks: &[Mark],
     ) -> (Cow<'s, [Option<Response>]>, Ruling, ItemScore) {
         let found = marks.binary_search_by_key(&no, |one| one.item);
-        let ruling = found.map(|place| marks[place].ruling).unwrap_or_default();
+        let ruling = found.map_or_default(|place| marks[place].ruling);
         let mut answers = attempt.answers(no);
         if let Some(chosen) = ruling.answer.and_then(|place| answers.get(usize::from(place))) {
             answers = vec![chosen.clone()].into();

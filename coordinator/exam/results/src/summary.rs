@@ -172,8 +172,7 @@ impl Summary {
         };
         let fixed = self
             .scale_fixed_by
-            .map(|number| format!(", as publication {number} has fixed it"))
-            .unwrap_or_default();
+            .map_or_default(|number| format!(", as publication {number} has fixed it"));
         Some(format!("marks are normalised to {scale}{fixed}"))
     }
 

@@ -47,7 +47,7 @@ impl Board {
     /// Returns the time zone that was in force at `at`. A certificate's dates use it, so that they never change.
     pub fn zone_at(&self, at: Instant) -> Zone {
         let found = self.zones.iter().rfind(|(since, _)| *since <= at);
-        found.map(|(_, zone)| zone.clone()).unwrap_or_default()
+        found.map_or_default(|(_, zone)| zone.clone())
     }
 
     pub fn write(&self, out: impl Write, revision: Revision, key: &BoardKey) -> Result<(), Error> {

@@ -274,11 +274,7 @@ impl PublicationFile {
             sheet: record.sheet.clone(),
             name: record.name.clone(),
             keys: sheet.attempts.iter().filter_map(key).collect(),
-            marks: record
-                .leaf()?
-                .result
-                .map(|_| record.marks.clone())
-                .unwrap_or_default(),
+            marks: record.leaf()?.result.map_or_default(|_| record.marks.clone()),
         };
         Ok(ProofFile {
             extra: serde_json::to_vec(&extra).map_err(Error::damaged)?,

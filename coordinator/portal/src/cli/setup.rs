@@ -140,7 +140,7 @@ fn changes(
     old: &HttpSettings,
     files: Option<&CertificateFiles>,
 ) -> Vec<(&'static str, String)> {
-    let path = |path: Option<&PathBuf>| path.map(|path| path.display().to_string()).unwrap_or_default();
+    let path = |path: Option<&PathBuf>| path.map_or_default(|path| path.display().to_string());
     let mut changes = vec![
         ("http.behind_proxy", flags.behind_proxy.to_string()),
         ("http.certificate_file", path(files.map(|one| &one.chain))),

@@ -106,10 +106,7 @@ impl StaticFiles {
     }
 
     fn document(&self, name: &str, headers: &HeaderMap) -> Reply {
-        let mut reply = BY_NAME
-            .get(name)
-            .map(|file| encoded(file, headers))
-            .unwrap_or_default();
+        let mut reply = BY_NAME.get(name).map_or_default(|file| encoded(file, headers));
         reply.headers_mut().extend(self.document_headers.clone());
         reply
     }

@@ -96,8 +96,7 @@ impl Contents {
             .get_or_load((file.manifest.exam.clone(), paper.into()), || {
                 let titles = self
                     .questions(file, paper)
-                    .map(|one| one.titles.clone())
-                    .unwrap_or_default();
+                    .map_or_default(|one| one.titles.clone());
                 let bytes = titles.values().flat_map(BTreeMap::values).map(String::len).sum();
                 Ok::<_, Infallible>((titles, bytes))
             });

@@ -29,10 +29,7 @@ fn check(portal: &Running, number: &str, check_code: &str) -> Reply {
 
 fn sections(all: &[MySection]) -> Vec<String> {
     let words = |one: &MySection| {
-        let missed = one
-            .missed
-            .map(|least| format!(", below {least}"))
-            .unwrap_or_default();
+        let missed = one.missed.map_or_default(|least| format!(", below {least}"));
         format!("{} {}{missed}", one.name, one.marks)
     };
     all.iter().map(words).collect()

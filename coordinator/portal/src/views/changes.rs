@@ -132,7 +132,7 @@ impl<'a> SignedIn<'a> {
             ),
             disability: Change::between(was.sheet.disability, is.sheet.disability, [Cause::Details]),
             name: Change::between(was.name.clone(), is.name.clone(), [Cause::Details]),
-            ..comparison.map(|one| one.changes()).unwrap_or_default()
+            ..comparison.map_or_default(|one| one.changes())
         })
     }
 }

@@ -347,7 +347,7 @@ fn changed_marks(state: &State, command: &Command) -> Vec<ops_api::ChangedMark> 
         ops_api::ChangedMark {
             item: *item,
             script: new.script.to_string(),
-            from: held.map(|given| given.marks.clone()).unwrap_or_default(),
+            from: held.map_or_default(|given| given.marks.clone()),
             to: new.marks.clone(),
         }
     });

@@ -52,7 +52,7 @@ pub(crate) fn table(centre: Centre, exam: ExamId) -> impl Iterator<Item = Vec<Ve
     both.into_iter().flatten().map(move |page| {
         let mut rows = Vec::new();
         for Recorded { difference: one, .. } in page {
-            let number = one.candidate.map(|id| id.to_string()).unwrap_or_default();
+            let number = one.candidate.map_or_default(|id| id.to_string());
             let about = centre.read(|state| subject(state, exam, &one));
             let head = [state::time_in_india(one.at), one.by, number, about];
             let changes = one.changes.into_iter();
@@ -120,7 +120,7 @@ fn row(state: &State, exam: ExamId, one: Difference, attention: Attention) -> Di
     DifferenceRow {
         attention,
         subject: subject(state, exam, &one),
-        touched: planned.map(|id| state.touched_by_plan(id)).unwrap_or_default(),
+        touched: planned.map_or_default(|id| state.touched_by_plan(id)),
         at: one.at.0,
         by: one.by,
         candidate: one.candidate,

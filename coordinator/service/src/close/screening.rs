@@ -115,7 +115,7 @@ fn screen(
     // Ignore officers' orders on results. The committee withholds results while it investigates, and that must not
     // change the screening's findings.
     inputs.decisions.orders.clear();
-    let root = sheets.editions.last().map(|one| one.root).unwrap_or_default();
+    let root = sheets.editions.last().map_or_default(|one| one.root);
     let key = (root, inputs.clone(), false_leads);
     service.result_caches.screenings.get(key, || {
         let untimed: BTreeSet<_> = service.centre.read(|state| {

@@ -249,7 +249,7 @@ fn shown(state: &State, case: Case<'_>, corrections: &Corrections, people_max: u
         id: id.to_string(),
         kind: kind(case.kind),
         sitting: id.sitting,
-        title: sitting.map(|one| one.title.clone()).unwrap_or_default(),
+        title: sitting.map_or_default(|one| one.title.clone()),
         exam: sitting.and_then(Sitting::exam_name).map(str::to_owned),
         district: district_name(state, id.district),
         at: case.at.0,

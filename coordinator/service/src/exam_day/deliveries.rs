@@ -127,7 +127,7 @@ fn row(
 ) -> OutstandingSite {
     let site = shortfall.terms.site;
     let node = |id: &NodeId| OutstandingNode {
-        name: state.node(*id).map(|row| row.name.clone()).unwrap_or_default(),
+        name: state.node(*id).map_or_default(|row| row.name.clone()),
         is_heard: is_heard(state, sessions, *id, now),
         is_removed: state.left_at(*id).is_some(),
     };

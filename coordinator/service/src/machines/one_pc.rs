@@ -22,7 +22,7 @@ impl Service {
         let backup = self.centre.storage_report().backup;
         let time_unconfirmed = self.clock.confidence() == Confidence::Unconfirmed;
         self.centre.read(|state| Installation {
-            name: state.cluster().map(|one| one.name.clone()).unwrap_or_default(),
+            name: state.cluster().map_or_default(|one| one.name.clone()),
             one_pc: state.is_one_pc(),
             one_disk: state.has_one_disk(),
             approves_alone: state.approves_alone(),

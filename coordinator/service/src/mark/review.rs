@@ -260,9 +260,7 @@ impl Reviewer {
         ReviewRow {
             candidate: case.attempt.candidate,
             item: case.item,
-            question: worded
-                .map(|(item, languages)| question_words(item, languages))
-                .unwrap_or_default(),
+            question: worded.map_or_default(|(item, languages)| question_words(item, languages)),
             max: self.max(case.item).to_string(),
             answers: answers.collect(),
             decision: made.map(|made| {

@@ -185,7 +185,7 @@ fn reader(caller: &Caller) -> ExaminerId {
 
 fn progress(state: &State, owner: ExaminerId) -> CorrectionProgress {
     let pass = state.ruling_passes().find(|(of, _)| *of == owner);
-    let pass = pass.map(|(_, pass)| pass).unwrap_or_default();
+    let pass = pass.map_or_default(|(_, pass)| pass);
     let left = state.ruling_queue().filter(|(_, of, _)| *of == owner).count() as u32;
     CorrectionProgress {
         is_running: left > 0 || pass.unsearched.is_some(),

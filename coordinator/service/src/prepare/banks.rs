@@ -133,7 +133,7 @@ impl Handler for TracePaper {
         })?;
         let deal = Deal::read(&service, number)?.unwrap_or_default();
         let hand = draw.papers.iter().zip(deal.hands).find(|(own, _)| **own == paper);
-        let mut hand = hand.map(|(_, hand)| hand).unwrap_or_default();
+        let mut hand = hand.map_or_default(|(_, hand)| hand);
         if let owner @ Some(_) = service.centre.read(|state| pools::owner_of_draw(state, number)) {
             let (worker, draw) = (service.clone(), draw.clone());
             let sort = move || {

@@ -144,7 +144,7 @@ fn cells(zone: &Zone, row: &DebarmentRow) -> Vec<String> {
     let one = row.person.clone();
     vec![
         row.entry.to_string(),
-        one.number.map(|id| id.to_string()).unwrap_or_default(),
+        one.number.map_or_default(|id| id.to_string()),
         one.application,
         one.name,
         one.date_of_birth,

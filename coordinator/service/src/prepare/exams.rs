@@ -252,8 +252,7 @@ fn walk(
 pub(crate) fn district_name(state: &State, district: Option<DistrictId>) -> String {
     district
         .filter(|id| id.0 != 0)
-        .map(|id| query::district_name(state, id))
-        .unwrap_or_default()
+        .map_or_default(|id| query::district_name(state, id))
 }
 
 /// Returns the candidate's exams that are not over. If all are over and the candidate is not on the roster, returns

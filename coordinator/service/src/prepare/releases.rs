@@ -104,7 +104,7 @@ fn release(state: &State, paper: PaperRef, way: Way, now: Instant) -> PlannedRel
     let first = sittings.iter().find(|one| one.status == PaperUse::Coming);
     PlannedRelease {
         paper: paper.to_string(),
-        title: first.map(|one| one.title.clone()).unwrap_or_default(),
+        title: first.map_or_default(|one| one.title.clone()),
         opens: first.map_or(at, |one| one.opens),
         at,
         last_opens: sittings::waiting(&sittings).map(|one| one.opens).max(),

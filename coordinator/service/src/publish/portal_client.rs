@@ -147,7 +147,7 @@ impl Client {
         replaces: Option<Hash>,
         sealed: Vec<u8>,
     ) -> Result<(), PortalError> {
-        let replaces = replaces.map(|hash| hash.to_string()).unwrap_or_default();
+        let replaces = replaces.map_or_default(|hash| hash.to_string());
         send(
             self.request(
                 Method::PUT,
@@ -236,10 +236,7 @@ fn json<T: DeserializeOwned>(body: &[u8]) -> Result<T, PortalError> {
 /// Returns an error's root cause, because reqwest's own message says only that sending failed.
 fn causes(error: &reqwest::Error) -> String {
     let chain = std::iter::successors(Some(error as &dyn std::error::Error), |one| one.source());
-    chain
-        .last()
-        .map(|root| quoted(&root.to_string()))
-        .unwrap_or_default()
+    chain.last().map_or_default(|root| quoted(&root.to_string()))
 }
 
 /// Validates a portal's URL, and normalises it to scheme, host and port. Candidates type their access codes there, so

@@ -193,8 +193,7 @@ impl State {
     /// Returns the nodes' incident notes that belong to no candidate.
     pub fn notes(&self) -> BTreeMap<GrantId, String> {
         self.progress(AttemptKey::OF_NO_CANDIDATE)
-            .map(|noted| noted.incidents.clone())
-            .unwrap_or_default()
+            .map_or_default(|noted| noted.incidents.clone())
     }
 
     /// Restores the notes that were saved from [`Eviction::notes`]. Call it after [`Self::restore`].

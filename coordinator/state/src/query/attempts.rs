@@ -114,10 +114,7 @@ impl State {
 
     /// Returns an attempt's milestones, which is the cheapest way to learn its progress.
     pub fn milestones(&self, key: AttemptKey) -> Milestones {
-        self.attempts
-            .get(key)
-            .map(PackedAttempt::milestones)
-            .unwrap_or_default()
+        self.attempts.get(key).map_or_default(PackedAttempt::milestones)
     }
 
     /// Returns when and by whom each hall was last reported ready for a sitting.
@@ -153,8 +150,7 @@ impl State {
         let mut attempts = self
             .attempts
             .of(sitting)
-            .map(|all| all.range(first..))
-            .unwrap_or_default()
+            .map_or_default(|all| all.range(first..))
             .peekable();
         move |wanted| {
             while attempts.next_if(|(id, _)| **id < wanted).is_some() {}

@@ -339,7 +339,7 @@ impl State {
     /// Records that a candidate was moved away from a site, which may not receive the change in time.
     pub(crate) fn note_departure(&mut self, key: (SittingId, Site), who: CandidateId, changes: &mut Changes) {
         let departed = &mut self.subjects.deliveries.departed;
-        let mut ids = departed.get(&key).map(|(ids, _)| ids.clone()).unwrap_or_default();
+        let mut ids = departed.get(&key).map_or_default(|(ids, _)| ids.clone());
         ids.insert(who.0);
         let at = changes.at;
         departed.put(changes, key, (ids, at));

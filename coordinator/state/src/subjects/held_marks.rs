@@ -257,7 +257,7 @@ impl Rules for HeldMarksCommand {
         let tables = &mut state.subjects.held_marks;
         match self {
             Self::Hold(exam, held) => {
-                let before = tables.held.get(exam).map(Held::all).unwrap_or_default();
+                let before = tables.held.get(exam).map_or_default(Held::all);
                 if *held == Held::default() {
                     tables.held.remove(changes, exam);
                 } else {

@@ -65,13 +65,13 @@ impl State {
     /// Returns when [`Self::history`] began, or the time 0 for an installation's first.
     pub fn history_began(&self) -> Instant {
         let current = self.subjects.histories.current.get(&());
-        current.map(|history| history.began).unwrap_or_default()
+        current.map_or_default(|history| history.began)
     }
 
     /// Returns the id of [`Self::history`].
     pub fn history_id(&self) -> HistoryId {
         let current = self.subjects.histories.current.get(&());
-        current.map(|history| history.id).unwrap_or_default()
+        current.map_or_default(|history| history.id)
     }
 }
 

@@ -255,11 +255,7 @@ impl State {
             self.record_irregularity((sitting, kind, &stamped.by), candidates, stamped.at, changes);
         }
         for (id, before) in watch.members {
-            let gone = before
-                - self
-                    .sitting(id)
-                    .map(|one| self.registry.rostered(one))
-                    .unwrap_or_default();
+            let gone = before - self.sitting(id).map_or_default(|one| self.registry.rostered(one));
             if !gone.is_empty() {
                 let taken_out = &mut self.subjects.keys.taken_out;
                 taken_out.put(

@@ -206,8 +206,7 @@ impl State {
     fn review(&self, district: DistrictId, at: Instant) -> (Past, Past) {
         let before = self
             .retirement(district.into())
-            .map(|row| row.past.clone())
-            .unwrap_or_default();
+            .map_or_default(|row| row.past.clone());
         let all = self.registry.terms_in(district);
         let all: Vec<Terms<'_>> = all.filter(|terms| !self.is_examiners_exam(terms.exam)).collect();
         let is_live = |terms: &&Terms<'_>| {

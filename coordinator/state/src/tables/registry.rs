@@ -252,7 +252,6 @@ impl Registry {
     pub(crate) fn shared_keys(&self) -> (Hash, Hash) {
         self.cluster
             .get(&())
-            .map(|cluster| (cluster.token_key, cluster.code_key))
-            .unwrap_or_default()
+            .map_or_default(|cluster| (cluster.token_key, cluster.code_key))
     }
 }

@@ -109,7 +109,7 @@ pub fn decide_board_time(
     now: Instant,
 ) -> Vec<Event> {
     let due = board.due(sitting, &state.merged, first_start(state), extra_permille, now);
-    due.map(|(events, _)| events).unwrap_or_default()
+    due.map_or_default(|(events, _)| events)
 }
 
 /// Returns the attempt's original start, or `None` if this node knows only a later epoch. Answers of the first epoch,

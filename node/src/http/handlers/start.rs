@@ -104,7 +104,7 @@ pub async fn start(
         server_time: now,
         paper: started.paper,
         medium: choices.medium,
-        key: release.map(|key| STANDARD.encode(key)).unwrap_or_default(),
+        key: release.map_or_default(|key| STANDARD.encode(key)),
         file_key: Some(STANDARD.encode(answers_file::key(&district.token_key, key))),
         order: own_items(sitting, &notice.outline, offered, &state),
         responses: held_responses(&state, |at| backend.is_delivered(&at.log, at.sequence)),

@@ -3,7 +3,6 @@
 
 use std::{
     collections::{BTreeMap, BTreeSet},
-    convert::Infallible,
     num::{NonZeroU32, NonZeroUsize},
     sync::{Arc, Mutex, PoisonError},
     time::Duration,
@@ -17,7 +16,7 @@ use protocol::{
     codec::{self, CodecError},
     ids::NodeId,
 };
-use rand::{RngCore, SeedableRng, rngs::StdRng};
+use rand::{SeedableRng, rngs::StdRng};
 
 use super::{MemberView, Vitals, identity::Member};
 
@@ -42,7 +41,7 @@ pub(super) struct Effects {
 
 /// The state machine of the SWIM membership protocol, without I/O.
 pub(super) struct Core {
-    foca: Foca<Member, BincodeCodec, Randomness, VitalsHandler>,
+    foca: Foca<Member, BincodeCodec, StdRng, VitalsHandler>,
     runtime: AccumulatingRuntime<Member>,
     known: Known,
     down: BTreeSet<NodeId>,
@@ -58,7 +57,7 @@ impl Core {
         let handler = VitalsHandler {
             known: Arc::clone(&known),
         };
-        let random = Randomness(StdRng::seed_from_u64(seed));
+        let random = StdRng::seed_from_u64(seed);
         let foca = Foca::with_custom_broadcast(own, config, random, BincodeCodec, handler);
         Self {
             foca,
@@ -244,26 +243,6 @@ impl Codec<Member> for BincodeCodec {
 
     fn decode_member(&mut self, buffer: impl Buf) -> Result<foca::Member<Member>, GossipCodecError> {
         Self::decode(buffer)
-    }
-}
-
-/// Adapts a seeded random generator to the trait that foca requires.
-struct Randomness(StdRng);
-
-impl rand_core::TryRng for Randomness {
-    type Error = Infallible;
-
-    fn try_next_u32(&mut self) -> Result<u32, Infallible> {
-        Ok(self.0.next_u32())
-    }
-
-    fn try_next_u64(&mut self) -> Result<u64, Infallible> {
-        Ok(self.0.next_u64())
-    }
-
-    fn try_fill_bytes(&mut self, bytes: &mut [u8]) -> Result<(), Infallible> {
-        self.0.fill_bytes(bytes);
-        Ok(())
     }
 }
 

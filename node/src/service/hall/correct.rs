@@ -74,7 +74,7 @@ impl Offer {
         let mut rooms: Vec<_> = rooms_beside(catalogue, own, test).map(room).collect();
         rooms.sort_by(|one, other| one.name.cmp(&other.name));
         Self {
-            offered: Vec::from_iter(sitting.map(|one| offered(catalogue, one)).unwrap_or_default()),
+            offered: Vec::from_iter(sitting.map_or_default(|one| offered(catalogue, one))),
             mediums: Language::all().iter().map(medium).collect(),
             rooms,
         }

@@ -28,7 +28,7 @@ const HASH_DIGITS: usize = 8;
 /// Returns the first digits of a text's SHA-256, a hash that browsers can compute too.
 pub fn hash(text: &str) -> String {
     let digest = Sha256::digest(text.as_bytes());
-    format!("{digest:x}")[..HASH_DIGITS].to_owned()
+    hex::encode(&digest[..HASH_DIGITS / 2])
 }
 
 /// Bundles the modules by `plan` and strips all comments. Returns the files, and the source maps of the bundles.

@@ -68,14 +68,14 @@ impl SettingsError {
     }
 
     pub(super) fn of_value(
-        error: figment::Error,
+        error: &figment::Error,
         origin_of: impl Fn(&str) -> Origin,
         is_secret: impl Fn(&str) -> bool,
     ) -> Self {
         let at = error.path.join(".");
-        match error.kind {
+        match &error.kind {
             Kind::UnknownField(name, known) => {
-                let key = below(&at, &name);
+                let key = below(&at, name);
                 let known = known.iter().map(|&word| word.to_owned()).collect();
                 Self::UnknownKey {
                     origin: origin_of(&key),
@@ -84,11 +84,11 @@ impl SettingsError {
                 }
             }
             Kind::MissingField(name) => Self::Missing {
-                key: below(&at, &name),
+                key: below(&at, name),
             },
             kind => {
                 let problem = if is_secret(&at) {
-                    without_value(&kind)
+                    without_value(kind)
                 } else {
                     kind.to_string()
                 };

@@ -11,7 +11,7 @@ fn sound(dir: &Path) -> (FrameLog, Vec<Frame>) {
     match opened(dir).unwrap() {
         (OpenOutcome::Opened { log, head }, visited) => {
             assert_eq!(head, log.head());
-            assert_eq!(head, visited.last().map(Watermark::after).unwrap_or_default());
+            assert_eq!(head, visited.last().map_or_default(Watermark::after));
             (log, visited)
         }
         (OpenOutcome::Doubt { reason }, _) => panic!("doubted: {reason}"),

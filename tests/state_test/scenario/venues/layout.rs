@@ -4,7 +4,7 @@ use std::{fmt::Write, ops::Range, time::Duration};
 
 use anyhow::Result;
 use local::demo::plan;
-use rand::{Rng, SeedableRng, distr::Alphanumeric, rngs::SmallRng};
+use rand::{RngExt, SeedableRng, distr::Alphanumeric, rngs::SmallRng};
 
 use crate::{
     centre::Centre,

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use protocol::hash::Hash;
-use rand::Rng;
+use rand::RngExt;
 use serde::Deserialize;
 use tests::http::Answer;
 use tokio::time::Instant;

@@ -9,7 +9,7 @@ use std::{
 };
 
 use protocol::{history::History, time::Instant};
-use rand::{Rng, SeedableRng, rngs::StdRng, seq::IndexedRandom};
+use rand::{RngExt, SeedableRng, rngs::StdRng, seq::IndexedRandom};
 
 use super::drive::Drive;
 use crate::{

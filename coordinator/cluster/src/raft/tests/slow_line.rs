@@ -5,7 +5,7 @@ use protocol::{
     hash::Hash,
     limits::{BLOB_CHUNK_BYTES, ENTRY_BYTES_MAX},
 };
-use rand::RngCore;
+use rand::Rng;
 
 use super::{cluster::settings, *};
 use crate::samples::PAPER;

@@ -209,7 +209,7 @@ fn venue_words(cause: Cause) -> (Text, Text) {
 /// Returns the address of the page that lists the exam centres whose problem has this `cause`. An empty `district`
 /// means all districts.
 pub(crate) fn venues_address(cause: Cause, sitting: Option<u32>, district: &str) -> String {
-    let sitting = sitting.map(|id| format!("&sitting={id}")).unwrap_or_default();
+    let sitting = sitting.map_or_default(|id| format!("&sitting={id}"));
     format!(
         "/today/venues?cause={}{sitting}&district={}",
         cause.name(),

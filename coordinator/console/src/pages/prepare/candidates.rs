@@ -359,7 +359,7 @@ async fn correct(cx: &Context, candidate: CandidateId) -> PageResult {
     // Send only the fields that were edited. The page shows the extra time rounded, so sending it back unedited could
     // change it.
     let edited = |name| form.edited(name);
-    let minutes = Some(form.get::<u16>("extra")?).filter(|_| edited("extra").is_some());
+    let minutes = edited("extra").is_some().then_some(form.get::<u16>("extra")?);
     let entry = RosterEntry {
         number: candidate.0,
         name: edited("name"),

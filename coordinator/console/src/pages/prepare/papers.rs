@@ -185,7 +185,7 @@ pub(crate) async fn page(cx: Context) -> PageResult {
         .map(|one| one.opens - OPENS_AHEAD_MS)
         .filter(|at| *at > cx.now())
         .min();
-    let proposed_time = row.release_at.or(first).map(Millis::input).unwrap_or_default();
+    let proposed_time = row.release_at.or(first).map_or_default(Millis::input);
     let dealings = cx.call(ListDealings {}).await?;
     let mut accounts = cx.call_if_allowed(ListAccounts {}).await.unwrap_or_default();
     accounts.retain(|one| one.active);

@@ -70,8 +70,7 @@ impl Chosen {
     /// Returns the query string that keeps a link on the same result. It is empty for the current result.
     fn query(&self) -> String {
         self.number()
-            .map(|number| format!("?publication={number}"))
-            .unwrap_or_default()
+            .map_or_default(|number| format!("?publication={number}"))
     }
 
     async fn summary(&self, cx: &Context) -> Result<Summary, ServiceError> {

@@ -168,5 +168,5 @@ pub(super) fn mean_of(numbers: &[f64]) -> Option<f64> {
 }
 
 fn formula(source: &str, result: Option<f64>) -> Formula {
-    Formula::new(source).set_result(result.map(|number| number.to_string()).unwrap_or_default())
+    Formula::new(source).set_result(result.map_or_default(|number| number.to_string()))
 }

@@ -41,7 +41,7 @@ fn marks_columns(people: &[&ListedMarks]) -> Vec<Column> {
     for header in distinct(headers.map(|(header, _)| header.as_str())) {
         let values = people.iter().map(|one| {
             let own = one.columns.iter().find(|(own, _)| own == header);
-            own.map(|(_, value)| value.clone()).unwrap_or_default()
+            own.map_or_default(|(_, value)| value.clone())
         });
         all.push(Column::of_texts(header, values));
     }

@@ -133,7 +133,7 @@ fn header(test: &MarkList, max: Option<Points>) -> String {
     } else {
         ""
     };
-    let max = max.map(|max| format!(" (of {max})")).unwrap_or_default();
+    let max = max.map_or_default(|max| format!(" (of {max})"));
     format!("{}{state}{max}", test.title)
 }
 

@@ -79,10 +79,7 @@ impl Writer<'_> {
         let Some(picture) = self.paper.pictures.get(&image.name) else {
             return format!("[{}]", escaped(&image.alt));
         };
-        let width = image
-            .width
-            .map(|width| format!(" width=\"{width}\""))
-            .unwrap_or_default();
+        let width = image.width.map_or_default(|width| format!(" width=\"{width}\""));
         format!(
             "<img src=\"data:{};base64,{}\" alt=\"{}\"{width}>",
             escaped(&picture.media_type),

@@ -110,7 +110,7 @@ impl MarkerWorkbook {
                 .iter()
                 .map(|(name, place)| (Column::named(name), *place))
                 .collect(),
-            short_question: question.as_ref().map(shortened).unwrap_or_default(),
+            short_question: question.as_ref().map_or_default(shortened),
             question,
             max_place: header.iter().position(|name| name == "max"),
             max: None,

@@ -161,7 +161,7 @@ fn of_element(element: &Element) -> Option<String> {
             format!("{{{tex}}}")
         }
     };
-    let mark = children(element).last().map(text).unwrap_or_default();
+    let mark = children(element).last().map_or_default(text);
     Some(match (tag, &parts[..]) {
         ("mspace", _) => "\\,".to_owned(),
         ("mfrac", [top, bottom]) if is_set(element, "linethickness", "0") => {

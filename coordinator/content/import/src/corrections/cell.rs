@@ -156,7 +156,7 @@ impl Cell {
             return missing(format!("the picture {} {}", image.name, image.alt).trim());
         };
         self.pictures.push(Arc::clone(&file.content));
-        let side = |pixels: Option<u16>| pixels.map(|pixels| pixels.to_string()).unwrap_or_default();
+        let side = |pixels: Option<u16>| pixels.map_or_default(|pixels| pixels.to_string());
         let size = match (image.width, image.height) {
             (None, None) => String::new(),
             (width, height) => format!(", {}x{}", side(width), side(height)),

@@ -151,8 +151,7 @@ impl Builder<'_> {
             let text = texts
                 .and_then(|texts| texts.get(language))
                 .filter(|text| Some(*text) != original);
-            text.map(|text| Cell::of_passage(text, &entry.parts.files, &entry.writing))
-                .unwrap_or_default()
+            text.map_or_default(|text| Cell::of_passage(text, &entry.parts.files, &entry.writing))
         };
         let header = self.header("Passage", "passage", language);
         self.add_cells(&header, Content::Sentences, |entry| {

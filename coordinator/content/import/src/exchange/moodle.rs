@@ -46,8 +46,7 @@ pub fn read(bytes: &[u8], language: &str) -> Result<Drafts, Refusal> {
         }
         let name = element
             .first("name")
-            .map(|name| own_text(name, "text"))
-            .unwrap_or_default();
+            .map_or_default(|name| own_text(name, "text"));
         let draft = question(element, language).map(|draft| Draft {
             title: Some(name.clone()).filter(|name| !name.is_empty()),
             category: category.clone(),
@@ -96,7 +95,7 @@ fn keep_first_versions(drafts: &mut Vec<Draft>) {
 
 /// Returns the trimmed text of the child element `name`, truncated to [`PASSAGE_CHARS_MAX`] characters.
 fn own_text(element: &Element, name: &str) -> String {
-    let text = element.first(name).map(Element::text).unwrap_or_default();
+    let text = element.first(name).map_or_default(Element::text);
     text.trim().chars().take(PASSAGE_CHARS_MAX).collect()
 }
 

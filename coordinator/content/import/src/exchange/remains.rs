@@ -80,7 +80,7 @@ pub(crate) fn of_qti_item(bytes: &[u8], language: &str) -> Remains {
     let place = |name: &String| by_name.get(&Some(name.as_str())).copied();
     let places: Option<Vec<usize>> = right.iter().map(place).collect();
     Remains {
-        stem: named("itembody").into_iter().next().map(html).unwrap_or_default(),
+        stem: named("itembody").into_iter().next().map_or_default(html),
         key: places.map_or_else(|| right.join("|"), letters),
         options: choices.into_iter().map(html).collect(),
         ..Remains::default()

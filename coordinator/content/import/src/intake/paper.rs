@@ -258,8 +258,7 @@ fn of_package(
     }
     let folder = path
         .rsplit_once('/')
-        .map(|(folder, _)| format!("{folder}/"))
-        .unwrap_or_default();
+        .map_or_default(|(folder, _)| format!("{folder}/"));
     let beside = |name: &str| held_beside(&archive, &folder, name).map(<[u8]>::to_vec);
     content(inner, &beside, options, decisions, rows_max)
 }

@@ -233,8 +233,7 @@ fn package_with_options(
 
         let folder = path
             .rsplit_once('/')
-            .map(|(folder, _)| format!("{folder}/"))
-            .unwrap_or_default();
+            .map_or_default(|(folder, _)| format!("{folder}/"));
         let beside = |name: &str| held_beside(&archive, &folder, name);
         let mut report = match recognise(path, content) {
             // If the archive also has other formats, a Word or text document is not part of the paper, so it is not

@@ -123,8 +123,7 @@ fn has_tag(draft: &Draft, tags: &[String]) -> bool {
     let levels = draft
         .category
         .as_deref()
-        .map(crate::question::tags::levels)
-        .unwrap_or_default();
+        .map_or_default(crate::question::tags::levels);
     draft
         .tags
         .iter()

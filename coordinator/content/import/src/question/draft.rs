@@ -181,7 +181,7 @@ impl Draft {
 
     /// Returns the question's name for messages: its title, or else its stem.
     pub(crate) fn name(&self) -> String {
-        let stem = || self.stem.values().next().map(Passage::text).unwrap_or_default();
+        let stem = || self.stem.values().next().map_or_default(Passage::text);
         self.title.clone().unwrap_or_else(stem)
     }
 

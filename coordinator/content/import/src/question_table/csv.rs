@@ -161,9 +161,7 @@ pub(crate) fn drafts_in(bytes: &[u8], language: &str, mapping: &ColumnMapping) -
 
 /// Returns the translations of a file's section names, which drafts do not carry.
 pub(crate) fn section_names_in(bytes: &[u8], language: &str, mapping: &ColumnMapping) -> SectionNames {
-    read(bytes, language, mapping, DRAFTS_MAX)
-        .map(|read| read.section_names)
-        .unwrap_or_default()
+    read(bytes, language, mapping, DRAFTS_MAX).map_or_default(|read| read.section_names)
 }
 
 /// Returns whether `head`, the beginning of a text file of unknown format, is a table of questions.

@@ -87,7 +87,7 @@ impl Columns {
         let extra_permille = self.extra(row, held.as_ref().map_or(0, |held| held.extra_permille), faults);
         let named = |name: &str| self.layout.place_of(name).map(|column| row.cell(column));
         let kept = Place::kept(held.as_ref(), district);
-        let (had, mut choices) = held.map(|held| (held.needs, held.choices)).unwrap_or_default();
+        let (had, mut choices) = held.map_or_default(|held| (held.needs, held.choices));
         if let Some(cell) = named("medium") {
             choices.medium = choices::medium(cell).unwrap_or_default();
         }

@@ -65,7 +65,7 @@ fn held<'a>(archive: &'a Archive, name: &str) -> Option<&'a [u8]> {
 
 /// Returns whether the manifest says that `users.csv` is a delta export.
 fn has_only_changes(archive: &Archive) -> bool {
-    let list = held(archive, MANIFEST).map(qti::text::decode).unwrap_or_default();
+    let list = held(archive, MANIFEST).map_or_default(qti::text::decode);
     let mut lines = list
         .lines()
         .map(|line| line.trim().replace('"', "").to_lowercase());
@@ -138,8 +138,8 @@ fn candidate(
     Some(RosterRow {
         roll,
         place: Place::kept(held.as_ref(), Some(district)),
-        choices: held.as_ref().map(|held| held.choices.clone()).unwrap_or_default(),
-        batch: held.map(|held| held.batch).unwrap_or_default(),
+        choices: held.as_ref().map_or_default(|held| held.choices.clone()),
+        batch: held.map_or_default(|held| held.batch),
         extra_permille,
         needs,
         ..RosterRow::new(row.line, number, name, district)

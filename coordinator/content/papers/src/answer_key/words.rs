@@ -41,9 +41,7 @@ pub fn question_words(item: &Item, languages: &[String]) -> String {
     const QUESTION_CHARS_MAX: usize = 80;
     let text = languages.iter().find_map(|language| item.stem.get(language));
     let text = text.or_else(|| item.stem.values().next());
-    let words = text
-        .map(|text| text.split_whitespace().collect::<Vec<_>>().join(" "))
-        .unwrap_or_default();
+    let words = text.map_or_default(|text| text.split_whitespace().collect::<Vec<_>>().join(" "));
     match words.char_indices().nth(QUESTION_CHARS_MAX) {
         Some((end, _)) => format!("{}…", &words[..end]),
         None => words,

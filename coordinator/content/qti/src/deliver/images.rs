@@ -24,7 +24,7 @@ impl Walk<'_> {
             self.refuse(element.line, &Reason::PrintedOutcome(name.to_owned()));
             return None;
         }
-        let shown = self.templates.get(name).map(Value::to_string).unwrap_or_default();
+        let shown = self.templates.get(name).map_or_default(Value::to_string);
         Some(Node::Text(shown))
     }
 

@@ -89,9 +89,7 @@ pub(super) fn part(
     body.extend(made.body);
     // Use `aria-label` only: `label` is a note for authors, and may reveal the answer.
     let label = element.attribute("aria-label");
-    let label = label
-        .map(|label| walk.worded(label.trim().to_owned()))
-        .unwrap_or_default();
+    let label = label.map_or_default(|label| walk.worded(label.trim().to_owned()));
     let part = Part {
         label,
         body: walk.flow(body),

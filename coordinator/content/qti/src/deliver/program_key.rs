@@ -97,7 +97,7 @@ impl ProgramKey {
                 .program
                 .find(&answered.variable)
                 .map(|(_, variable)| variable);
-            let best = variable.map(best_of).unwrap_or_default();
+            let best = variable.map_or_default(best_of);
             (answered.names(), best.members().to_vec())
         };
         self.answered.iter().map(correct).collect()

@@ -128,7 +128,7 @@ fn resources(package: &Package, path: &str) -> Result<Vec<String>, Refusal> {
         ));
     }
     let base = |element: &Element| element.attribute("xml:base").unwrap_or_default().to_owned();
-    let above = base(&root) + &root.first("resources").map(base).unwrap_or_default();
+    let above = base(&root) + &root.first("resources").map_or_default(base);
     let mut files = Vec::new();
     for resource in all {
         let Some(href) = resource.attribute("href") else {

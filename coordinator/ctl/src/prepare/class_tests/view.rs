@@ -48,13 +48,11 @@ pub(super) fn list(list: &TestList) -> String {
             one.district.clone(),
             one.batches
                 .first()
-                .map(|first| times::shown(first.opens))
-                .unwrap_or_default(),
+                .map_or_default(|first| times::shown(first.opens)),
             // The number is 0 for an account that may not know it.
             Some(one.registered)
                 .filter(|count| *count > 0)
-                .map(|count| count.to_string())
-                .unwrap_or_default(),
+                .map_or_default(|count| count.to_string()),
             state.to_owned(),
         ]
     };
@@ -207,10 +205,7 @@ pub(super) fn slips(slips: &[Slip]) -> String {
             slip.roll.clone(),
             slip.name.clone(),
             slip.number.to_string(),
-            slip.access_code
-                .as_ref()
-                .map(|code| code.0.clone())
-                .unwrap_or_default(),
+            slip.access_code.as_ref().map_or_default(|code| code.0.clone()),
             slip.address.clone(),
         ]
     };

@@ -214,11 +214,11 @@ fn venues(rows: &[VenueFill]) -> String {
         vec![
             row.district.clone(),
             row.venue.clone(),
-            row.sitting.map(|id| id.to_string()).unwrap_or_default(),
+            row.sitting.map_or_default(|id| id.to_string()),
             row.halls.to_string(),
             row.seated.to_string(),
-            full.map(|_| row.seats.to_string()).unwrap_or_default(),
-            full.map(|percent| format!("{percent}%")).unwrap_or_default(),
+            full.map_or_default(|_| row.seats.to_string()),
+            full.map_or_default(|percent| format!("{percent}%")),
         ]
     };
     table(

@@ -236,8 +236,7 @@ fn changes(terms: &DistrictTerms) -> Vec<String> {
 fn notice(notice: &SittingNoticeRow) -> String {
     let question = notice
         .question
-        .map(|item| format!(" at question {item}"))
-        .unwrap_or_default();
+        .map_or_default(|item| format!(" at question {item}"));
     let missing = if notice.not_reached.is_empty() {
         String::new()
     } else {

@@ -301,7 +301,7 @@ pub(crate) fn lost_certificates(count: u64) -> Option<String> {
 }
 
 fn status_change(one: &StatusChange) -> String {
-    let marks = |marks: Option<OutOf>| marks.map(|marks| format!(" ({marks})")).unwrap_or_default();
+    let marks = |marks: Option<OutOf>| marks.map_or_default(|marks| format!(" ({marks})"));
     format!(
         "  {}{} {}: {}{} becomes {}{}",
         if one.is_bystander { "NOT NAMED: " } else { "" },
@@ -330,15 +330,11 @@ pub(super) fn explanation(explanation: &Explanation) -> String {
         );
     }
     lines.extend(explanation.steps.iter().map(|step| printable(step)));
-    let marks = result.marks.map(|marks| format!(", {marks}")).unwrap_or_default();
+    let marks = result.marks.map_or_default(|marks| format!(", {marks}"));
     let awarded = result
         .awarded
-        .map(|marks| format!(" (of these, {marks} awarded)"))
-        .unwrap_or_default();
-    let rank = result
-        .rank
-        .map(|rank| format!(", rank {rank}"))
-        .unwrap_or_default();
+        .map_or_default(|marks| format!(" (of these, {marks} awarded)"));
+    let rank = result.rank.map_or_default(|rank| format!(", rank {rank}"));
     lines.push(format!(
         "{} {}: {}{marks}{awarded}{rank}",
         result.candidate,

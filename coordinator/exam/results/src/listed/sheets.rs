@@ -86,10 +86,7 @@ fn facts(one: &Sheet) -> [(&'static str, String); 10] {
         ("the district", one.district.to_string()),
         ("the name's hash", one.name_hash.to_string()),
         ("the removal", one.removed.to_string()),
-        (
-            "the sitting",
-            one.sitting.map(|id| id.to_string()).unwrap_or_default(),
-        ),
+        ("the sitting", one.sitting.map_or_default(|id| id.to_string())),
         (
             "the list of attempts",
             one.attempts.iter().map(attempt).collect::<Vec<_>>().join(", "),

@@ -168,9 +168,7 @@ impl ListedKey {
             version: one.version,
             at: one.at,
             hash: one.hash(),
-            changes: before
-                .map(|before| keys::changes(&before.set, &one.set))
-                .unwrap_or_default(),
+            changes: before.map_or_default(|before| keys::changes(&before.set, &one.set)),
         };
         keys::with_previous(versions).map(listed).collect()
     }

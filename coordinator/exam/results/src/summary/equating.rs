@@ -172,7 +172,7 @@ impl EquatingEffect {
             &mut self.largest_loss
         };
         let by = Points(gain.abs());
-        if by > largest.map(|one| one.by).unwrap_or_default() {
+        if by > largest.map_or_default(|one| one.by) {
             *largest = Some(EquatedMarks { from, to, by });
         }
     }

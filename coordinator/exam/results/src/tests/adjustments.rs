@@ -88,11 +88,7 @@ fn awards_add_up_to_the_maximum_and_a_revocation_ends_one() {
     let mut exam = exam(&[5, 9, 10, 6]);
     exam.award(&[(1, "0.5"), (2, "0.5"), (3, "0.5")]);
     exam.award(&[(1, "1"), (2, "1")]);
-    let awarded = |exam: &Exam| {
-        each(exam, |row| {
-            row.awarded.map(|one| one.to_string()).unwrap_or_default()
-        })
-    };
+    let awarded = |exam: &Exam| each(exam, |row| row.awarded.map_or_default(|one| one.to_string()));
     assert_eq!(awarded(&exam), ["1.5", "1", "0", ""]);
     assert_eq!(each(&exam, |row| row.rank.unwrap()), [3, 1, 1, 4]);
     assert_eq!(

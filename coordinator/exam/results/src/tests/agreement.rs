@@ -143,7 +143,7 @@ fn order_of(key: &AnswerKey, order: PaperOrder) -> ItemOrder {
     let item = |no: &ItemNo| {
         let section = key.sections.iter().find(|one| one.items.contains(no));
         with(Item::plain(*no, ItemKind::Number, Text::new()), |one| {
-            one.section = section.map(|one: &Section| one.name.clone()).unwrap_or_default();
+            one.section = section.map_or_default(|one: &Section| one.name.clone());
         })
     };
     let paper = Paper {

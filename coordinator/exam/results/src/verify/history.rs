@@ -250,11 +250,7 @@ fn check_marks(report: &mut Report, (now, then): (&Inputs, &Inputs), number: u32
             .binary_search_by_key(&then.place(), Mark::place)
             .ok()
             .map(|place| &now.marks[place]);
-        let (id, item, ruling) = (
-            then.candidate,
-            then.item,
-            found.map(|now| now.ruling).unwrap_or_default(),
-        );
+        let (id, item, ruling) = (then.candidate, then.item, found.map_or_default(|now| now.ruling));
         let words = || {
             format!(
                 "candidate {id} had {} for question {item} and has {ruling}",

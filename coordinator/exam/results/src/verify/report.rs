@@ -122,11 +122,7 @@ impl Report {
             exam: manifest.exam.clone(),
             title: manifest.title.clone(),
             board: manifest.board.clone(),
-            closed_by: manifest
-                .editions
-                .first()
-                .map(|one| one.by.clone())
-                .unwrap_or_default(),
+            closed_by: manifest.editions.first().map_or_default(|one| one.by.clone()),
             number: manifest.heading.number,
             stage: manifest.heading.stage,
             note: manifest.heading.note.clone(),

@@ -1,7 +1,7 @@
 //! Makes exams. On purpose, its candidates do not follow the model that screening fits: they guess, have strong and weak subjects, skip
 //! questions, and are misled by their medium's translation.
 
-use rand::{Rng, SeedableRng, rngs::StdRng};
+use rand::{RngExt, SeedableRng, rngs::StdRng};
 
 use crate::{Script, Sitting};
 

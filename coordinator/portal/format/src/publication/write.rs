@@ -161,7 +161,7 @@ impl Source<'_> {
         let order = orders.get(id).filter(|order| order.kind != Hold::Reinstate);
         let hold = matches!(row.status, Status::Withheld | Status::Disqualified).then(|| OwnHold {
             status: row.status,
-            reason: order.map(|order| order.reason.clone()).unwrap_or_default(),
+            reason: order.map_or_default(|order| order.reason.clone()),
         });
         let reason = match &hold {
             Some(hold) if self.has_results() => Some(hold.reason.as_str()),
@@ -180,9 +180,7 @@ impl Source<'_> {
             sheet,
             name,
             sitting: attempt.map(|one| one.sitting),
-            marks: attempt
-                .map(|one| inputs.marks_of(id, one.sitting).to_vec())
-                .unwrap_or_default(),
+            marks: attempt.map_or_default(|one| inputs.marks_of(id, one.sitting).to_vec()),
             total: row
                 .score
                 .as_ref()

@@ -11,7 +11,7 @@ use std::{
 
 use exams::{Hold, Stage};
 use protocol::ids::{CandidateId, SittingId};
-use rand::{Rng as _, SeedableRng as _, rngs::StdRng};
+use rand::{RngExt as _, SeedableRng as _, rngs::StdRng};
 use results::{Effect, Row, Status};
 
 use super::world::{Act, CANDIDATES, RESIT, World};
@@ -253,8 +253,7 @@ fn a_changed_status_always_has_a_true_explanation() {
                 let told = revisions
                     .into_iter()
                     .find(|one| one.publication == number)
-                    .map(|one| one.changes)
-                    .unwrap_or_default();
+                    .map_or_default(|one| one.changes);
                 let acts = &oracle.acts;
                 let context =
                     format!("seed {seed}, publication {number}, candidate {who}: {acts:?}, {told:?}");

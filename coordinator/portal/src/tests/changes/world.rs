@@ -11,7 +11,7 @@ use protocol::{
     hash::Hash,
     ids::{CandidateId, DistrictId, ItemNo, OptionId, SittingId},
 };
-use rand::{Rng as _, rngs::StdRng};
+use rand::{RngExt as _, rngs::StdRng};
 use results::{
     Adjustment, Effect, Inputs, Mark, Order, Points, Row, Rules, RulesVersion, Ruling, SittingFacts, Table,
     keys::{self, KeyVersion},

@@ -157,8 +157,7 @@ fn planned_slot(state: &State, exam: SittingId, sat: SittingId, candidate: Candi
     let district = |sitting| {
         state
             .person(sitting, candidate)
-            .map(|person| person.district)
-            .unwrap_or_default()
+            .map_or_default(|person| person.district)
     };
     let terms = |id| Some(state.terms_for(state.sitting(id)?, candidate, district(id)));
     let planned = terms(exam)?;

@@ -101,10 +101,7 @@ pub(super) fn concerned(state: &State, wanted: &[(CandidateId, Choices)], now: I
             let kept = listed(&fixed(&attempt));
             all.push(Concerned {
                 candidate: id.0,
-                name: state
-                    .roster_entry(*id)
-                    .map(|one| one.name.clone())
-                    .unwrap_or_default(),
+                name: state.roster_entry(*id).map_or_default(|one| one.name.clone()),
                 sitting: sitting.id.0,
                 effect: OnExam::GoesOn,
                 what: format!(

@@ -40,8 +40,7 @@ fn arrivals(sheets: &Sheets, exam: ExamId) -> Result<Arrivals, SheetError> {
         sheets.centre.read(|state| {
             state
                 .node(log.node)
-                .map(|row| district_name(state, row.district))
-                .unwrap_or_default()
+                .map_or_default(|row| district_name(state, row.district))
         })
     };
     for (sitting, basis) in sheets.bases(exam, None) {

@@ -213,8 +213,7 @@ impl<'a> Namer<'a> {
             name: self.sheets.names[self.sheets.place_of(number)?].name.to_string(),
             choices: sheet
                 .attempt(self.sitting)
-                .map(|one| one.choices.clone())
-                .unwrap_or_default(),
+                .map_or_default(|one| one.choices.clone()),
             seat: sheet
                 .attempt(self.sitting)
                 .and_then(|one| one.place.clone())

@@ -83,7 +83,7 @@ async fn confirm(
     );
     let name = service
         .centre
-        .read(|state| state.node(node).map(|row| row.name.clone()).unwrap_or_default());
+        .read(|state| state.node(node).map_or_default(|row| row.name.clone()));
     let until = service
         .centre
         .read(|state| delivered_until(state, node, sections));

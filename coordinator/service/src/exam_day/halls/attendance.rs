@@ -182,8 +182,8 @@ fn cells(state: &State, sitting: SittingId, one: &Attendee, corrections: &Correc
             .map_or("", |is| if is { "present" } else { "absent" })
             .to_owned(),
         if one.time.is_some() { "yes" } else { "no" }.to_owned(),
-        one.door.map(|door| door.to_string()).unwrap_or_default(),
+        one.door.map_or_default(|door| door.to_string()),
         corrections.changes(state, one.id, one.district).join("; "),
-        one.time.map(|time| time.to_string()).unwrap_or_default(),
+        one.time.map_or_default(|time| time.to_string()),
     ]
 }

@@ -103,10 +103,7 @@ pub(crate) fn halls(
             let all = ids.iter().flat_map(|id| state.entrants(*id));
             let of_board = all.filter(|one| !state.is_examiners_exam(one.group.exam()));
             for one in of_board.filter(|one| !one.is_removed && is_wanted(one)) {
-                let hall = state
-                    .seat_of(&one)
-                    .map(|seat| seat.hall.clone())
-                    .unwrap_or_default();
+                let hall = state.seat_of(&one).map_or_default(|seat| seat.hall.clone());
                 halls
                     .entry((one.district, hall))
                     .or_default()

@@ -161,8 +161,7 @@ impl Attendance {
     pub(super) fn at(&self, site: Site, original: SittingId) -> SittingCounts {
         self.halls
             .get(&(original, site))
-            .map(|hall| hall.counts)
-            .unwrap_or_default()
+            .map_or_default(|hall| hall.counts)
     }
 
     pub(super) fn in_district(&self, district: DistrictId) -> CandidateCounts {

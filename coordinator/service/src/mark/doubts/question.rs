@@ -15,8 +15,7 @@ pub(crate) fn describe(paper: &Paper, key: &AnswerKey, no: ItemNo) -> Option<Key
         .get(&no)?
         .key
         .names()
-        .map(|names| names.first)
-        .unwrap_or_default();
+        .map_or_default(|names| names.first);
     let words = |text: &Text| {
         let known = paper.languages.iter().find_map(|language| text.get(language));
         known

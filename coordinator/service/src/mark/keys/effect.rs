@@ -172,7 +172,7 @@ pub(super) fn effects(
         return key_effects(service, exam, after);
     }
     let sittings: Vec<(SittingId, String, LatePolicy)> = service.centre.read(|state| {
-        let policy = |id| state.current_scores(id).map(|set| set.policy).unwrap_or_default();
+        let policy = |id| state.current_scores(id).map_or_default(|set| set.policy);
         let sittings = state.sittings_on(paper);
         sittings
             .map(|one| (one.id, one.title.clone(), policy(one.id)))

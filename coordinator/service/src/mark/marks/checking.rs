@@ -209,7 +209,7 @@ impl Import {
         for line in lines {
             centre.read(|state| {
                 let held = state.script_marks(self.sitting, self.item, line.script);
-                for given in held.map(ScriptMarks::markers).unwrap_or_default() {
+                for given in held.map_or_default(ScriptMarks::markers) {
                     if given.marker != self.marker && self.repeats(given, line.mark(&self.rules)) {
                         *same.entry(given.marker.clone()).or_default() += 1;
                     }

@@ -84,8 +84,8 @@ fn row(
         given.marker.clone(),
         mark.map_or_else(|| given.marks.clone(), |mark| mark.marks.to_string()),
         given.at.0.to_string(),
-        mark.map(|mark| mark.out_of.to_string()).unwrap_or_default(),
-        withdrawn.map(|one| one.at.0.to_string()).unwrap_or_default(),
-        withdrawn.map(|one| one.reason.clone()).unwrap_or_default(),
+        mark.map_or_default(|mark| mark.out_of.to_string()),
+        withdrawn.map_or_default(|one| one.at.0.to_string()),
+        withdrawn.map_or_default(|one| one.reason.clone()),
     ]
 }

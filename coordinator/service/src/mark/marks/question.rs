@@ -57,7 +57,7 @@ fn in_plain_text(paper: &Paper, item: &Item) -> MarkedQuestion {
         .chain(passage.into_iter().flat_map(Flow::values));
     MarkedQuestion {
         question: in_order(&item.stem),
-        passage: in_order(&passage.map(plain).unwrap_or_default()),
+        passage: in_order(&passage.map_or_default(plain)),
         has_pictures: shown.any(|nodes| has_picture(nodes)),
     }
 }

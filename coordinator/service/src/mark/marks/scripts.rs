@@ -117,7 +117,7 @@ impl ScriptPages {
             self.request.item.to_string(),
             self.rules.max.to_string(),
             script.id.to_string(),
-            held.by(marker, role).map(scaled).unwrap_or_default(),
+            held.by(marker, role).map_or_default(scaled),
             shown(response),
         ];
         if self.request.moderate {

@@ -226,12 +226,7 @@ fn add(
     let sitting = attempts.sitting();
     let (attempts, districts) = attempts.read(|state, attempts| {
         let attempts = attempts.counting_of(&numbers, policy);
-        let district = |id: &CandidateId| {
-            state
-                .person(sitting, *id)
-                .map(|of| of.district)
-                .unwrap_or_default()
-        };
+        let district = |id: &CandidateId| state.person(sitting, *id).map_or_default(|of| of.district);
         let districts: Vec<DistrictId> = numbers.iter().map(district).collect();
         (attempts, districts)
     });

@@ -102,8 +102,8 @@ fn change(
     let candidate = state.person(sitting, row.candidate);
     MarksChange {
         candidate: row.candidate,
-        roll: candidate.map(|one| one.roll.to_owned()).unwrap_or_default(),
-        name: candidate.map(|one| one.name.to_owned()).unwrap_or_default(),
+        roll: candidate.map_or_default(|one| one.roll.to_owned()),
+        name: candidate.map_or_default(|one| one.name.to_owned()),
         from: held.map(|held| held.total.clone()),
         to: row.total.clone(),
         why,

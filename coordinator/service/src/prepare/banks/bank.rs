@@ -226,8 +226,7 @@ impl Bank {
             let right = keys
                 .items
                 .get(&item.no)
-                .map(|key| fingerprints::of_key(&paper, &item, key))
-                .unwrap_or_default();
+                .map_or_default(|key| fingerprints::of_key(&paper, &item, key));
             for print in &prints {
                 let first = seen.entry(*print).or_insert_with(|| right.clone());
                 if *first != right && !first.iter().any(|own| right.contains(own)) {

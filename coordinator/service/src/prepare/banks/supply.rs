@@ -71,8 +71,7 @@ pub(crate) async fn in_words(
     let penalty = blueprint
         .penalty
         .as_ref()
-        .map(|marks| format!(" A wrong answer costs {marks}."))
-        .unwrap_or_default();
+        .map_or_default(|marks| format!(" A wrong answer costs {marks}."));
     let reuse = if blueprint.reuse {
         " Used questions may be drawn again."
     } else {

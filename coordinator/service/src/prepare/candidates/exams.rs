@@ -79,8 +79,7 @@ fn terms<'a>(state: &'a State, id: CandidateId, sitting: &'a Sitting) -> Terms<'
         id,
         state
             .person(sitting.id, id)
-            .map(|person| person.district)
-            .unwrap_or_default(),
+            .map_or_default(|person| person.district),
     )
 }
 

@@ -11,8 +11,7 @@ pub(super) fn of(state: &State) -> CardContact {
     let portals = state.portal_board().portals.into_iter();
     contact.portal_url = portals
         .min_by_key(|one| !one.takes_objections)
-        .map(|one| one.url)
-        .unwrap_or_default();
+        .map_or_default(|one| one.url);
     contact
 }
 

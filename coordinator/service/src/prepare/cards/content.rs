@@ -168,7 +168,7 @@ impl<'a> Reader<'a> {
         card.number = id.0;
         card.zone = (!state.zone().is_india()).then(|| state.zone().to_string());
         card.opens_portal = self.by_batch.is_none();
-        card.name = first.map(|one| one.name.to_owned()).unwrap_or_default();
+        card.name = first.map_or_default(|one| one.name.to_owned());
         card.board = self.board(first.and_then(|one| one.group.exam()));
         if entries.iter().any(|entry| entry.terms.is_some()) {
             card.exams = entries
@@ -214,15 +214,11 @@ impl<'a> Reader<'a> {
                 shown.roll.clone_from(&row.registration.roll);
             }
         } else {
-            shown.title = self
-                .by_batch
-                .map(|sitting| sitting.title.clone())
-                .unwrap_or_default();
+            shown.title = self.by_batch.map_or_default(|sitting| sitting.title.clone());
             one.roll.clone_into(&mut shown.roll);
             shown.batch = state
                 .roster_entry(one.id)
-                .map(|held| held.batch.clone())
-                .unwrap_or_default();
+                .map_or_default(|held| held.batch.clone());
         }
         let choices = state.choices_of(one);
         shown.medium.clone_from(&choices.medium);
@@ -242,7 +238,7 @@ impl<'a> Reader<'a> {
             shown.hall.clone_from(&seat.hall.name);
             shown.seat.clone_from(&seat.label);
             let venue = state.venue(one.district, &seat.hall.centre);
-            shown.venue_address = venue.map(|venue| venue.address.clone()).unwrap_or_default();
+            shown.venue_address = venue.map_or_default(|venue| venue.address.clone());
         }
         if state.has_own_nodes(terms.site) {
             let address = state.address_at(terms.site, one.id).ok_or_else(|| {

@@ -169,8 +169,7 @@ impl<'a> Planner<'a> {
         let (id, timing) = (ExamId::of(&name), Timing::new(asked, window_ms));
         let held = state
             .exam(id)
-            .map(|exam| repeat::held_batches(state, exam))
-            .unwrap_or_default();
+            .map_or_default(|exam| repeat::held_batches(state, exam));
         let mut batches = batches::divide(asked, &people)?;
         timing.set(
             &mut batches,

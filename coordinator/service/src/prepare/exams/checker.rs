@@ -159,7 +159,7 @@ impl<'a> Checker<'a> {
                 code_hash.or(held_code).unwrap_or_default(),
             )
         };
-        let changes = held.map(|held| self.changes(held, &new)).unwrap_or_default();
+        let changes = held.map_or_default(|held| self.changes(held, &new));
         let checked = EntryChecked {
             number,
             has_code: held_code.is_some(),
@@ -200,11 +200,7 @@ impl<'a> Checker<'a> {
             "access_code",
             "this is not an access code (16 letters and digits)".to_owned(),
         ))?;
-        let key = self
-            .state
-            .cluster()
-            .map(|cluster| cluster.code_key)
-            .unwrap_or_default();
+        let key = self.state.cluster().map_or_default(|cluster| cluster.code_key);
         Ok(access_code_hash(&key, id, &code))
     }
 

@@ -55,7 +55,7 @@ impl Person {
                 electives: Some(held.choices.electives.clone()),
                 ..carried_over(held.clone())
             },
-            batch: sitting.map(|one| one.title.clone()).unwrap_or_default(),
+            batch: sitting.map_or_default(|one| one.title.clone()),
             row: state.list_row(earlier.id(), number).cloned().unwrap_or_default(),
         })
     }

@@ -312,7 +312,7 @@ fn cell(
         "application" => one.application.clone(),
         "name" => one.name.clone(),
         "district" => district_name(state, one.district),
-        "sitting" => sitting.map(|id| id.to_string()).unwrap_or_default(),
+        "sitting" => sitting.map_or_default(|id| id.to_string()),
         "venue" => one.seat.hall.centre.clone(),
         "hall" => one.seat.hall.name.clone(),
         "seat" => one.seat.label.clone(),

@@ -222,8 +222,7 @@ fn name(one: &AffectedSitting) -> String {
     let exam = one
         .exam
         .as_ref()
-        .map(|exam| format!(" of exam {exam}"))
-        .unwrap_or_default();
+        .map_or_default(|exam| format!(" of exam {exam}"));
     let reserve = if one.status == PaperUse::Reserve {
         ", as its reserve"
     } else {

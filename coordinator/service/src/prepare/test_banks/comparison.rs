@@ -119,9 +119,7 @@ fn aspects(file: &Contents, one: &Question) -> [(&'static str, String); 5] {
         ("tags", tags.join(", ")),
         (
             "explanation",
-            explanation
-                .map(|own| plain(&own.text, source))
-                .unwrap_or_default(),
+            explanation.map_or_default(|own| plain(&own.text, source)),
         ),
     ]
 }

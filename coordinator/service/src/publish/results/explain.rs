@@ -242,7 +242,7 @@ fn sheet_steps(service: &Service, view: &View, entry: &Entry) -> Vec<String> {
 fn spread_steps(view: &View, entry: &Entry, attempt: &Attempt) -> Result<Vec<String>, ServiceError> {
     let scaled = Scorer::new(&view.inputs).scaled_sections(entry, attempt);
     let step = |results::ScaledSection { name, from, to }| {
-        let place = name.map(|name| format!(" of section {name}")).unwrap_or_default();
+        let place = name.map_or_default(|name| format!(" of section {name}"));
         format!(
             "Dropped marks are spread over the other questions{place}: what those bring is multiplied by {to} and divided by {from}."
         )

@@ -72,7 +72,7 @@ impl Hold {
         let Some(last) = self.last else {
             return format!("{what}.");
         };
-        let warning = self.warning.map(|text| format!(" {text}")).unwrap_or_default();
+        let warning = self.warning.map_or_default(|text| format!(" {text}"));
         let when = state.zone().format(last, "%-d %b %Y, %H:%M");
         format!("{what}. The last answer reached an exam server on {when}.{warning}")
     }

@@ -100,7 +100,7 @@ impl Handler for ExportExamResults {
 /// Returns a row's cells, including the first `extended` of [`EXTENDED_COLUMNS`].
 fn cells(mut line: ExamResult, sections: &[String], extended: usize) -> impl Iterator<Item = String> {
     fn text(value: Option<impl ToString>) -> String {
-        value.map(|value| value.to_string()).unwrap_or_default()
+        value.map_or_default(|value| value.to_string())
     }
     if let Some(marks) = line.awarded.filter(|_| extended == 0) {
         let separator = if line.remark.is_empty() { "" } else { "; " };

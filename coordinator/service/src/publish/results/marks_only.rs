@@ -171,7 +171,7 @@ fn published(service: &Service, exam: ExamId, revision: Instant) -> Result<Publi
 /// test was shown only with its answers, because that row hides the publication from them.
 fn withdraw(service: &Service, exam: ExamId, mut all: Vec<OwnMarks>) -> Vec<OwnMarks> {
     service.centre.read(|state| {
-        let held = state.held_marks(exam).map(Held::all).unwrap_or_default();
+        let held = state.held_marks(exam).map_or_default(Held::all);
         all.retain(|own| !held.contains(&own.candidate));
         all.extend(held.into_iter().filter_map(|candidate| {
             let one = state.registered(exam, candidate)?.registration.clone();

@@ -142,7 +142,7 @@ fn check_anew(service: &Service, exam: ExamId, rules: &Rules) -> Result<(), Serv
 
 fn present(service: &Service, exam: ExamId) -> Result<Rules, ServiceError> {
     let (mut all, _) = inputs::rules_and_orders(service, exam)?;
-    Ok(all.pop().map(|one| one.rules).unwrap_or_default())
+    Ok(all.pop().map_or_default(|one| one.rules))
 }
 
 /// Previews new rules. Once the exam is closed, it compares the results under the old and the new rules. Blocks the

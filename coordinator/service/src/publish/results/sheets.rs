@@ -120,10 +120,7 @@ impl Sheets {
         let (name, signed) = service.centre.read(|state| {
             let signed = state.editions(exam).filter_map(|row| row.signature().cloned());
             let signed: Vec<_> = signed.take(editions.unwrap_or(usize::MAX)).collect();
-            (
-                state.exam(exam).map(|one| one.name.clone()).unwrap_or_default(),
-                signed,
-            )
+            (state.exam(exam).map_or_default(|one| one.name.clone()), signed)
         });
         let Some(root) = signed.last().map(|last| last.root) else {
             return Err(ServiceError::conflict(service.centre.read(|state| {

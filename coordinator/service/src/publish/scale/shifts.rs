@@ -137,6 +137,6 @@ impl Shifts {
             }
         }
         let largest = draws.into_values().rev().max_by_key(|(placed, _)| *placed);
-        largest.map(|(_, places)| places).unwrap_or_default()
+        largest.map_or_default(|(_, places)| places)
     }
 }

@@ -48,7 +48,7 @@ pub(super) fn describe(state: &State, exam: ExamId, rules: &Rules, choice: &Choi
         }
     };
     ScaleView {
-        exam: state.exam(exam).map(|one| one.name.clone()).unwrap_or_default(),
+        exam: state.exam(exam).map_or_default(|one| one.name.clone()),
         status: choice.status,
         summary,
         scale: choice.papers.iter().cloned().collect(),

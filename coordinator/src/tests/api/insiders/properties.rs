@@ -5,7 +5,7 @@ mod seeds;
 
 use ops_api::{Method, Spec, operations::specs};
 use protocol::{ids::OptionId, response::Response};
-use rand::{Rng as _, SeedableRng as _, rngs::StdRng, seq::IndexedRandom as _};
+use rand::{RngExt as _, SeedableRng as _, rngs::StdRng, seq::IndexedRandom as _};
 use serde_json::json;
 
 use super::{

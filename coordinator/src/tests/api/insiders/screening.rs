@@ -7,7 +7,7 @@ use protocol::{
     record::Event,
     response::Response,
 };
-use rand::{Rng, SeedableRng, rngs::StdRng};
+use rand::{RngExt, SeedableRng, rngs::StdRng};
 use serde_json::{Value, json};
 use state::{
     Command, SubjectCommand,

@@ -123,10 +123,7 @@ impl<'a> Remedies<'a> {
         Self {
             state,
             resits: resits.collect(),
-            orders: sitting
-                .exam()
-                .map(|exam| state.standing_orders(exam))
-                .unwrap_or_default(),
+            orders: sitting.exam().map_or_default(|exam| state.standing_orders(exam)),
         }
     }
 

@@ -371,11 +371,7 @@ fn check_take_back(state: &State, exam: ExamId, edition: &Edition) -> Result<(),
 
 /// Builds the exam's next edition. The caller fills in its sittings or its exception.
 fn next_edition(state: &State, exam: ExamId, (by, at): (&str, Instant), heads: Heads) -> Edition {
-    let audit = state
-        .audit_from(1)
-        .next_back()
-        .map(AuditEntry::head)
-        .unwrap_or_default();
+    let audit = state.audit_from(1).next_back().map_or_default(AuditEntry::head);
     Edition {
         number: state.editions(exam).count() as u32 + 1,
         at,

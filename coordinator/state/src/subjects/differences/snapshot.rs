@@ -111,10 +111,7 @@ fn settings(state: &State, exam: ExamId) -> Values {
         ("minutes to report before", report_before_minutes.to_string()),
         ("locked computers", lock.into()),
         // A restore loses the differences since its backup, and the officers must know that.
-        (
-            "restored from a backup",
-            state.restored_at().map(time).unwrap_or_default(),
-        ),
+        ("restored from a backup", state.restored_at().map_or_default(time)),
     ]
 }
 

@@ -30,7 +30,7 @@ impl Registry {
         self.known_district(site.district)?;
         text("the reason", &order.why, REASON_BYTES_MAX)?;
         let held = self.reopenings_at(site);
-        let mut orders = held.map(|row| row.orders.clone()).unwrap_or_default();
+        let mut orders = held.map_or_default(|row| row.orders.clone());
         orders.retain(|other| other.lapses > at && other.attempt != order.attempt);
         room(
             "exams of one district that are opened again at a time",

@@ -106,7 +106,7 @@ impl Registry {
             closes: new.closes,
             districts: districts.into_iter().collect(),
             // A resit of an exam's sitting belongs to the same exam.
-            batch: exam.map(|_| original.batch.clone()).unwrap_or_default(),
+            batch: exam.map_or_default(|_| original.batch.clone()),
             ..original.clone()
         };
         self.check_sitting(&resit.clone().into())?;

@@ -257,11 +257,7 @@ impl Registry {
     }
 
     pub(crate) fn site_revisions(&self, site: Site) -> SiteRevisions {
-        self.sites
-            .rows
-            .get(&site)
-            .map(|row| row.revisions)
-            .unwrap_or_default()
+        self.sites.rows.get(&site).map_or_default(|row| row.revisions)
     }
 
     fn site_key(&self, purpose: &str, site: Site, generation: u32) -> Option<Hash> {

@@ -110,7 +110,7 @@ impl Registry {
         let (original, site) = (self.original_of(planned.id), site.into());
         let exam = planned.exam();
         // A plan that is still being checked is not stored yet, so add it to the exam's sittings here.
-        let new = Some((original, false)).filter(|_| !self.sittings.contains(&original));
+        let new = (!self.sittings.contains(&original)).then_some((original, false));
         Terms {
             planned,
             district: site.district,

@@ -97,9 +97,7 @@ impl Lines {
     }
 
     pub fn get(&self, name: LineName) -> Conditions {
-        self.switch(name)
-            .map(|switch| switch.conditions)
-            .unwrap_or_default()
+        self.switch(name).map_or_default(|switch| switch.conditions)
     }
 
     /// Simulates sending a datagram of `bytes`, and returns when it arrives, or `None` if it is lost. `dice` is a
@@ -127,12 +125,10 @@ impl Lines {
     }
 
     pub fn traffic(&self, name: LineName) -> Traffic {
-        self.switch(name)
-            .map(|switch| Traffic {
-                from_home: switch.from_home.carried,
-                to_home: switch.to_home.carried,
-            })
-            .unwrap_or_default()
+        self.switch(name).map_or_default(|switch| Traffic {
+            from_home: switch.from_home.carried,
+            to_home: switch.to_home.carried,
+        })
     }
 
     fn switch(&self, name: LineName) -> Option<MutexGuard<'_, Switch>> {

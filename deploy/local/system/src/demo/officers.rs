@@ -141,9 +141,7 @@ async fn session(plan: &Plan, name: &str) -> Result<String> {
 /// Returns an authenticator's next code, because the current one may be used up. It is empty without an authenticator.
 fn next_code(totp_uri: Option<&str>) -> Result<String> {
     let app = totp_uri.map(Totp::from_url).transpose()?;
-    Ok(app
-        .map(|app| app.generate(app.next_step_current()).to_string())
-        .unwrap_or_default())
+    Ok(app.map_or_default(|app| app.generate(app.next_step_current()).to_string()))
 }
 
 fn file(plan: &Plan, name: &str, extension: &str) -> PathBuf {

@@ -6,7 +6,7 @@ use std::{collections::BTreeMap, net::SocketAddr};
 
 use anyhow::Context;
 use daemon::Tasks;
-use rand::Rng;
+use rand::RngExt;
 use tokio::{net::UdpSocket, time::Instant};
 
 pub use crate::demo::line::{Line, Lines};

@@ -19,7 +19,7 @@ use protocol::{
     ids::{ItemNo, SittingId},
     outline::ResponseKind,
 };
-use rand::{Rng, SeedableRng, rngs::StdRng};
+use rand::{RngExt, rngs::StdRng};
 
 use self::hall::Hall;
 use crate::{
@@ -94,7 +94,7 @@ pub(crate) async fn write_essays(plan: &Plan) -> anyhow::Result<()> {
                     .save_with_retry(&scripted::numbered(essays::answers(seed), &started), RETRY_LIMIT)
                     .await?;
                 client
-                    .submit_with_retry(&submission_id(&mut StdRng::from_os_rng()), RETRY_LIMIT)
+                    .submit_with_retry(&submission_id(&mut rand::make_rng::<StdRng>()), RETRY_LIMIT)
                     .await?;
             }
             anyhow::Ok(())
@@ -161,7 +161,7 @@ async fn show_progress(total: u64, counts: &Counts, stop: &CancellationToken) {
 /// Signs in as one candidate after another until one has an exam to sit, and sits it. `slowness` multiplies the time
 /// between answers.
 async fn sit(mut hall: Hall, counts: &Counts, slowness: f64) -> anyhow::Result<()> {
-    let mut random = StdRng::from_os_rng();
+    let mut random: StdRng = rand::make_rng();
     tokio::time::sleep(ARRIVAL.mul_f64(random.random())).await;
     while let Some(mut client) = hall.next_client() {
         let Some(started) = start_when_possible(&mut client).await? else {

@@ -84,7 +84,7 @@ async fn ask_nodes(plan: &Plan) -> anyhow::Result<Vec<(String, Value)>> {
 fn table(headers: &[&str]) -> Table {
     let mut table = Table::new();
     table
-        .load_preset(UTF8_FULL_CONDENSED)
+        .load_style(UTF8_FULL_CONDENSED)
         .set_content_arrangement(ContentArrangement::Dynamic)
         .set_header(headers);
     table

@@ -208,7 +208,7 @@ fn waiting_message(
     if choice.demand == Demand::Idle {
         return format!("Waiting for an address. {}", own.advice());
     }
-    let card = choice.card.map(|card| format!(" {card}")).unwrap_or_default();
+    let card = choice.card.map_or_default(|card| format!(" {card}"));
     let lost = format!(
         "Waiting for an address: the network card{card} has lost {}. Check the cable, the switch and the router.",
         choice.in_use

@@ -87,9 +87,7 @@ impl<'a> Fill<'a> {
         let is_its =
             |row: &&SittingRow| self.sittings.len() > 1 && venue.sitting.is_some_and(|id| id.0 == row.id);
         let found = self.sittings.iter().find(is_its);
-        found
-            .map(|row| format!("{}, {}", row.title, row.opens.moment()))
-            .unwrap_or_default()
+        found.map_or_default(|row| format!("{}, {}", row.title, row.opens.moment()))
     }
 }
 

@@ -55,7 +55,7 @@ impl Questions {
             Self::File(upload) => return upload.check(&cx.form).await,
             Self::Sealed(ClassQuestions::SameAs(exam)) => {
                 let earlier = crate::lookup::exam(cx, exam).await?;
-                found.electives = earlier.map(|row| row.electives).unwrap_or_default();
+                found.electives = earlier.map_or_default(|row| row.electives);
             }
             Self::Sealed(ClassQuestions::Papers(parts)) => {
                 let count = CountBank {

@@ -152,9 +152,8 @@ impl Card {
                 paper.items.iter().find(|item| Some(item.no) == doubt.item)?,
             ))
         });
-        let (section, shown) = found
-            .map(|(paper, item)| (item.section.clone(), shown(paper, item)))
-            .unwrap_or_default();
+        let (section, shown) =
+            found.map_or_default(|(paper, item)| (item.section.clone(), shown(paper, item)));
         Self {
             doubt,
             section,

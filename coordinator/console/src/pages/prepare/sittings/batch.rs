@@ -40,7 +40,7 @@ pub(super) fn page(cx: &Context, detail: &SittingDetail, attendance: String) -> 
         detail,
         row: &detail.sitting,
         // A test is held in one district.
-        counts: detail.districts.first().map(|one| one.counts).unwrap_or_default(),
+        counts: detail.districts.first().map_or_default(|one| one.counts),
         attendance,
         reserves: Vec::new(),
     };

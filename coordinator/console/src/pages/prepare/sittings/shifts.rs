@@ -95,7 +95,7 @@ fn propose(form: &Form, exam: &ExamRow, papers: &[&PaperRow]) -> Result<Vec<Row>
             })?;
         Ok(Row {
             title: t("steps.shift_number").with("number", planned + index + 1),
-            paper: papers.get(index).map(|one| one.paper.clone()).unwrap_or_default(),
+            paper: papers.get(index).map_or_default(|one| one.paper.clone()),
             opens,
             closes: opens + window_ms,
         })

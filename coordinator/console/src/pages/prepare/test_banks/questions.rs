@@ -82,10 +82,7 @@ pub(crate) async fn page(cx: Context) -> PageResult {
         }
         let paper = &parts[&one.paper];
         let item = paper.items.iter().find(|item| item.no == one.item);
-        questions.push((
-            one.clone(),
-            item.map(|item| shown(paper, item)).unwrap_or_default(),
-        ));
+        questions.push((one.clone(), item.map_or_default(|item| shown(paper, item))));
     }
     let count = |counts: fn(&BankQuestion) -> bool| all.iter().filter(|one| counts(one)).count();
     let page = Page {

@@ -107,7 +107,7 @@ fn page(cx: &Context, exam: &ExamRow, kind: OrderKind, choices: Choices) -> Page
 
 pub(crate) async fn annul(cx: Context) -> PageResult {
     let (form, file) = (&cx.form, uploaded(&cx.form, OrderFile::read).await?);
-    let mut numbers = file.as_ref().map(OrderFile::numbers).unwrap_or_default();
+    let mut numbers = file.as_ref().map_or_default(OrderFile::numbers);
     numbers.candidates.extend(typed_numbers(form)?);
     let new = NewAnnulment {
         sitting: form.get("sitting")?,

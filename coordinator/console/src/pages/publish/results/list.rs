@@ -143,10 +143,7 @@ pub(crate) async fn file(cx: Context) -> PageResult {
 pub(crate) async fn venues_file(cx: Context) -> PageResult {
     let chosen = Chosen::read(&cx).await?;
     let summary = chosen.summary(&cx).await?;
-    let number = chosen
-        .number()
-        .map(|number| format!("-{number}"))
-        .unwrap_or_default();
+    let number = chosen.number().map_or_default(|number| format!("-{number}"));
     let name = format!("{}-by-exam-centre{number}", chosen.exam.name);
     if cx.form.text("format") == "page" {
         return Ok(page_file(&name, by_venue::page(&heading(chosen), &summary)));

@@ -65,7 +65,7 @@ struct Group {
 
 impl<'a> RulesForm<'a> {
     fn new(cx: &'a Context, detail: &'a ExamDetail, versions: &'a [RulesRow], summary: Summary) -> Self {
-        let rules = versions.first().map(|row| row.rules.clone()).unwrap_or_default();
+        let rules = versions.first().map_or_default(|row| row.rules.clone());
         let names = detail
             .categories
             .iter()
@@ -78,9 +78,7 @@ impl<'a> RulesForm<'a> {
         let group = |pass: Option<Percent>, ticked: &[String], has_disability| {
             let ticked: BTreeSet<_> = ticked.iter().map(|name| fold(name)).collect();
             Group {
-                pass: pass
-                    .map(|pass| pass.to_string().replace('%', ""))
-                    .unwrap_or_default(),
+                pass: pass.map_or_default(|pass| pass.to_string().replace('%', "")),
                 categories: names
                     .iter()
                     .map(|(key, name)| ((*name).clone(), ticked.contains(key)))
@@ -118,7 +116,7 @@ impl<'a> RulesForm<'a> {
             anew_after: rules.normalise_anew_after,
             versions,
             general: group(rules.pass, &rules.categories, false),
-            rounding: rules.rounding.map(|how| how.to_string()).unwrap_or_default(),
+            rounding: rules.rounding.map_or_default(|how| how.to_string()),
             relaxed: relaxed
                 .chain((0..SPARE_ROWS).map(|_| group(None, &[], false)))
                 .collect(),

@@ -56,7 +56,7 @@ fn begin_with(block: &mut Block, start: &str, replaced_bytes: usize) {
 fn loose_number(text: &str) -> Option<(u16, &str)> {
     let (name, rest) = labels::name_at(text).filter(|_| Label::at(text).is_none())?;
     let rest = rest.trim_start().strip_prefix(['-', '–', '.', ':'])?.trim_start();
-    Some((name.number()?, rest)).filter(|_| !rest.starts_with(char::is_numeric))
+    (!rest.starts_with(char::is_numeric)).then_some((name.number()?, rest))
 }
 
 /// Rewrites each [`loose_number`] that begins a question in the usual form, `1. `. A number begins a question if the

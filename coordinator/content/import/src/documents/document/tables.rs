@@ -347,7 +347,7 @@ pub(super) fn options(rows: &[Row]) -> Option<Vec<Block>> {
         Block::Line(joined.after(0))
     };
     let has_label = |row: &&Row| {
-        let text = row.first().map(|cell| text_of(&cell.blocks)).unwrap_or_default();
+        let text = row.first().map_or_default(|cell| text_of(&cell.blocks));
         Label::at(&text).is_some_and(|label| label.length == text.len())
     };
     (rows.len() > 1 && rows.iter().skip(1).all(|row| has_label(&row)))

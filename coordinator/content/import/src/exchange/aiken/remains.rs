@@ -32,7 +32,7 @@ pub(super) fn of_question(lines: &[Line<'_>], answer: Option<Line<'_>>, language
             numbering::without_number(&stem.join("\n")),
         ),
         options,
-        key: answer.map(|(_, key)| key.to_owned()).unwrap_or_default(),
+        key: answer.map_or_default(|(_, key)| key.to_owned()),
         ..Remains::default()
     }
 }

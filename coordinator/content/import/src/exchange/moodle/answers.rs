@@ -106,7 +106,7 @@ pub(super) fn numbers(question: &Element) -> Result<Interaction, Reason> {
         }
         // People who write the file by hand use their own decimal sign.
         let of_program = |text: &str| of_program(text).or_else(|_| key(text, None));
-        let tolerance = answer.first("tolerance").map(Element::text).unwrap_or_default();
+        let tolerance = answer.first("tolerance").map_or_default(Element::text);
         let range = match tolerance.trim() {
             "" | "0" => NumberRange::Exactly(of_program(&number)?),
             tolerance => number_range::within(of_program(&number)?, of_program(tolerance)?)?,
@@ -122,8 +122,7 @@ pub(super) fn pairs(question: &Element, language: &str) -> Result<Interaction, R
         let prompt = texts::passage(part, pair, &mut Vec::new())?;
         let given = pair
             .first("answer")
-            .map(|answer| own_text(answer, "text"))
-            .unwrap_or_default();
+            .map_or_default(|answer| own_text(answer, "text"));
         if given.is_empty() {
             return Err(Reason::PairWithoutAnswer(excerpt(prompt.written())));
         }

@@ -22,7 +22,7 @@ pub(super) fn of_question(question: &Element, language: &str) -> Remains {
     };
     let mut parts = Remains {
         line: u64::from(question.line),
-        stem: question.first("questiontext").map(&mut read).unwrap_or_default(),
+        stem: question.first("questiontext").map_or_default(&mut read),
         marks: marks(question).map_or_else(|_| own_text(question, "defaultgrade"), |marks| marks.to_string()),
         ..Remains::default()
     };
@@ -36,7 +36,7 @@ pub(super) fn of_question(question: &Element, language: &str) -> Remains {
         "matching" => {
             parts.kind = "match";
             for line in question.elements_named("subquestion") {
-                let answer: Passages = line.first("answer").map(&mut read).unwrap_or_default();
+                let answer: Passages = line.first("answer").map_or_default(&mut read);
                 parts.options.push(pair(Some(&read(line)), &answer));
             }
         }

@@ -36,10 +36,7 @@ pub(super) fn passage(
             });
         }
     };
-    let text = element
-        .first("text")
-        .map(|text| written(text, markup))
-        .unwrap_or_default();
+    let text = element.first("text").map_or_default(|text| written(text, markup));
     if text.contains("multilang") || text.contains("{mlang") {
         return Err(Reason::Multilang);
     }

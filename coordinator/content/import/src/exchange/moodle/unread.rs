@@ -78,8 +78,7 @@ pub(super) fn remarks(question: &Element) -> Vec<String> {
     }
     let text = question
         .first("questiontext")
-        .map(Element::text)
-        .unwrap_or_default()
+        .map_or_default(Element::text)
         .to_lowercase();
     let speaks_of_colours = COLOURS.iter().any(|colour| text.contains(colour));
     if speaks_of_colours && (text.contains("color:") || text.contains("background:")) {
@@ -117,8 +116,7 @@ pub(super) fn essay(question: &Element) -> Result<(), Reason> {
 fn own_value(question: &Element, name: &str) -> String {
     question
         .first(name)
-        .map(Element::text)
-        .unwrap_or_default()
+        .map_or_default(Element::text)
         .trim()
         .to_owned()
 }

@@ -37,7 +37,7 @@ pub(crate) fn attach(drafts: &mut [Draft], beside: Beside<'_>) {
     let Some(settings) = beside("assessment_meta.xml").and_then(|bytes| xml::parse(&bytes).ok()) else {
         return;
     };
-    let setting = |name| settings.first(name).map(Element::text).unwrap_or_default();
+    let setting = |name| settings.first(name).map_or_default(Element::text);
     if setting("shuffle_answers").trim() == "false" {
         for draft in &mut *drafts {
             draft.is_fixed = true;

@@ -26,13 +26,8 @@ const CONSTRUCT_STACK_BYTES: usize = 96 * 1024;
 const MACROS: [(&str, &str); 2] = [("cosec", r"\operatorname{cosec}"), ("rupee", r"\text{₹}")];
 
 static CONVERTER: LazyLock<LatexToMathML> = LazyLock::new(|| {
-    let config = MathCoreConfig {
-        macros: MACROS
-            .map(|(name, meaning)| (name.to_owned(), meaning.to_owned()))
-            .into(),
-        ..MathCoreConfig::default()
-    };
-    LatexToMathML::new(config).unwrap_or_default()
+    let macros = MACROS.map(|(name, meaning)| (name.to_owned(), meaning.to_owned()));
+    LatexToMathML::new(MathCoreConfig::default(), macros.into()).unwrap_or_default()
 });
 
 /// Converts a TeX formula, without its delimiters, to a `math` element. The returned HTML must still be sanitised.

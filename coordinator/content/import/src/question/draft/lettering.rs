@@ -121,8 +121,7 @@ fn plain(option: &Passage) -> String {
 
 /// Returns the passage and the stem in lower case.
 fn asked(draft: &Draft, language: &str) -> String {
-    let texts =
-        [&draft.about, &draft.stem].map(|texts| texts.get(language).map(Passage::text).unwrap_or_default());
+    let texts = [&draft.about, &draft.stem].map(|texts| texts.get(language).map_or_default(Passage::text));
     texts.join(" ").to_lowercase()
 }
 

@@ -23,7 +23,7 @@ pub(super) fn take(table: &mut Table) {
     };
     for (place, cell) in header.cells.iter_mut().enumerate() {
         let name = folded(cell);
-        let taken = |row: &mut Row| row.cells.get_mut(place).map(std::mem::take).unwrap_or_default();
+        let taken = |row: &mut Row| row.cells.get_mut(place).map_or_default(std::mem::take);
         let language = name.strip_prefix(&folded(INSTRUCTIONS));
         if name == folded(PROBLEM) {
             table.is_for_corrections = true;

@@ -61,7 +61,7 @@ fn halves(cell: &Passages) -> Result<Pair, Problem> {
         answer.insert(language.clone(), part(text, after)?);
     }
     if !prompt.is_empty() && prompt.len() < cell.len() {
-        let shown = cell.values().next().map(Passage::text).unwrap_or_default();
+        let shown = cell.values().next().map_or_default(Passage::text);
         return Err(Problem::NotAPair(excerpt(&shown)));
     }
     let prompt = Some(prompt).filter(|prompt| !prompt.is_empty());

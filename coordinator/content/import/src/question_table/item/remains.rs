@@ -32,8 +32,7 @@ pub(crate) fn of_row(row: &Row, errors: &[RowError], columns: &Columns, keys: &K
     let cell = |plain| {
         columns
             .place(plain)
-            .map(|place| whole_cell(row, place))
-            .unwrap_or_default()
+            .map_or_default(|place| whole_cell(row, place))
     };
     let kind = super::keys::kind_of(row, columns).filter(|kind| kind.has_options_in_key());
     let key = |plain| {
@@ -49,8 +48,7 @@ pub(crate) fn of_row(row: &Row, errors: &[RowError], columns: &Columns, keys: &K
         number: reading
             .number(0)
             .filter(|no| no.0 > 0)
-            .map(|no| no.0.to_string())
-            .unwrap_or_default(),
+            .map_or_default(|no| no.0.to_string()),
         kind: if kind == Some(Kind::Choices) {
             "choices"
         } else {
@@ -113,7 +111,7 @@ fn whole_cell(row: &Row, place: usize) -> String {
 impl Reading<'_> {
     fn add_texts(&mut self, language: &str, texts: &TextColumns, parts: &mut Remains) {
         let (row, columns) = (self.row, self.columns);
-        let text = |place: Option<usize>| place.map(|place| whole_cell(row, place)).unwrap_or_default();
+        let text = |place: Option<usize>| place.map_or_default(|place| whole_cell(row, place));
         let stem = text(texts.stem);
         let stem = if columns.are_stems_numbered {
             numbering::without_number(&stem)

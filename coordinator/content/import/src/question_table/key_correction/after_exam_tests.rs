@@ -100,7 +100,7 @@ impl Exam {
     fn minimums(&self) -> Vec<String> {
         let sections = self.0.key.sections.iter();
         sections
-            .map(|section| section.minimum.map(|marks| marks.to_string()).unwrap_or_default())
+            .map(|section| section.minimum.map_or_default(|marks| marks.to_string()))
             .collect()
     }
 }

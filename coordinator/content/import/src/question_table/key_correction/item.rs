@@ -129,7 +129,7 @@ impl Question<'_> {
             is_case_sensitive: case
                 .or(held.map(|texts| texts.is_case_sensitive))
                 .unwrap_or_default(),
-            folding: held.map(|texts| texts.folding).unwrap_or_default(),
+            folding: held.map_or_default(|texts| texts.folding),
         };
         cell.and_then(|cell| key_of(self.outline, &cell, marks, typing))
             .map(|key| match (key, self.pair_lines) {

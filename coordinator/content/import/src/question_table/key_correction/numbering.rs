@@ -177,7 +177,7 @@ impl<'a> Numbering<'a> {
         }
         let range = match (section.items.first(), section.items.last()) {
             (Some(first), Some(last)) if first != last => format!("from {first} to {last}"),
-            (first, _) => first.map(ToString::to_string).unwrap_or_default(),
+            (first, _) => first.map_or_default(ToString::to_string),
         };
         format!(
             "question {number} does not stand in the section `{name}`; write its number in the whole paper, as \

@@ -110,10 +110,7 @@ fn what_is_no_key_of_the_kind_is_told_what_to_write() {
         (pairs, "1-3", "is no pair that the question has"),
         (KindOf::Parts(Vec::new()), "A", "several parts"),
     ] {
-        let message = read(kind, text)
-            .err()
-            .map(|why| why.to_string())
-            .unwrap_or_default();
+        let message = read(kind, text).err().map_or_default(|why| why.to_string());
         assert!(message.contains(expected), "{text}: {message}");
     }
 }

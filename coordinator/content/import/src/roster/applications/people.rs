@@ -371,8 +371,7 @@ impl List {
             let mut date = |name: &'static str| {
                 layout
                     .place_of(name)
-                    .map(|place| date::read(name, row, place, faults))
-                    .unwrap_or_default()
+                    .map_or_default(|place| date::read(name, row, place, faults))
             };
             person.date_of_birth = date("date_of_birth");
             if !FOR_LIFE.contains(&compared(cell("until")).as_str()) {

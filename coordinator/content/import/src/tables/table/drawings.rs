@@ -320,7 +320,7 @@ fn other(anchor: &Element, cell: String) -> Option<Problem> {
     if within(anchor, "oMath").is_some() {
         return Some(Problem::Object(EQUATION, cell));
     }
-    let text: String = within(anchor, "txBody").map(Element::text).unwrap_or_default();
+    let text: String = within(anchor, "txBody").map_or_default(Element::text);
     if !text.trim().is_empty() {
         return Some(Problem::TextBox(cell, excerpt(text.trim())));
     }

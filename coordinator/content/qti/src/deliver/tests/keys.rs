@@ -25,10 +25,7 @@ fn lookup(attributes: &str, entries: &[(u8, &str)]) -> String {
 }
 
 fn refusal(xml: &str) -> String {
-    try_item(xml)
-        .err()
-        .map(|faults| faults.to_string())
-        .unwrap_or_default()
+    try_item(xml).err().map_or_default(|faults| faults.to_string())
 }
 
 #[test]

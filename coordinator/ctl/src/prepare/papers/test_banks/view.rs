@@ -17,7 +17,7 @@ pub(super) fn banks(all: &[BankRow]) -> String {
             None => "your own".to_owned(),
         };
         vec![
-            bank.bank.map(|number| number.to_string()).unwrap_or_default(),
+            bank.bank.map_or_default(|number| number.to_string()),
             bank.title.clone(),
             whose,
             bank.questions.to_string(),

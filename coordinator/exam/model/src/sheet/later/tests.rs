@@ -288,7 +288,7 @@ proptest! {
         for item in afterwards {
             story.answer_at_first_pc((item, 9), !hands_in);
         }
-        let answers = story.sheet(LatePolicy::InTimeOnly).map(|sheet| sheet.answers()).unwrap_or_default();
+        let answers = story.sheet(LatePolicy::InTimeOnly).map_or_default(|sheet| sheet.answers());
         prop_assert!(answers.values().flatten().all(|one| *one != choice(9)));
         let attempt = merged(story.records.iter().map(|(_, record)| record));
         for (item, last) in last {

@@ -42,11 +42,7 @@ fn candidates_who_all_fell_silent_are_named_though_their_node_is_heard() {
 #[test]
 fn a_hall_that_is_too_quiet_is_named() {
     let raised = |counts, nodes: &[_]| raised(counts, nodes, 0);
-    let text = |counts, nodes: &[_]| {
-        raised(counts, nodes)
-            .map(|alarm| alarm.to_string())
-            .unwrap_or_default()
-    };
+    let text = |counts, nodes: &[_]| raised(counts, nodes).map_or_default(|alarm| alarm.to_string());
     let (cut, other) = ((Wan::Cut, Some(200.0)), (Wan::Cut, Some(90.0)));
     assert!(text((3, 2), &[cut, other]).contains("nothing is heard for 90 seconds, and 2 were sitting"));
     assert_eq!(text((3, 0), &[cut, other]), "", "all have handed in");

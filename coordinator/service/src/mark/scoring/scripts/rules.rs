@@ -77,7 +77,7 @@ impl ByHand {
     /// cannot be scaled.
     pub(crate) fn shown(&self, mark: Option<Mark>) -> String {
         let shown = mark.and_then(|mark| mark.shown(self.max));
-        shown.map(|marks| marks.to_string()).unwrap_or_default()
+        shown.map_or_default(|marks| marks.to_string())
     }
 
     /// Returns a script's marking status. Stored marks should always parse. If one does not, the script counts as

@@ -119,7 +119,7 @@ fn stored(
     let own_id = (!row.id.is_empty()).then(|| ("ID".to_owned(), row.id.clone()));
     Ok(ExamData {
         listed: own_id.into_iter().chain(row.columns).collect(),
-        exam: state.exam(exam).map(|one| one.name.clone()).unwrap_or_default(),
+        exam: state.exam(exam).map_or_default(|one| one.name.clone()),
         corrections: serde_json::to_value(state.corrections(exam, id))?,
         former_seats: former_seats.collect(),
         differences: differences.map(serde_json::to_value).collect::<Result<_, _>>()?,

@@ -69,7 +69,7 @@ pub(super) fn title_and_file(
     let held = number
         .map(|number| state.current_bank(owner, number))
         .transpose()?;
-    let held = held.map(|bank| bank.file.clone()).unwrap_or_default();
+    let held = held.map_or_default(|bank| bank.file.clone());
     let wanted = asked.title.as_deref().unwrap_or_default().trim();
     let title = if number.is_some() && (asked.bank.is_none() || wanted.is_empty() || wanted == held.title) {
         held.title.clone()

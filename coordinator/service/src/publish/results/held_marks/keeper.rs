@@ -103,7 +103,7 @@ fn version(state: &State, exam: ExamId, arrivals: u64) -> Version {
         arrivals,
         held: held.cloned(),
         shown: held.and_then(|_| state.test_revision(exam)),
-        remedies: held.map(remedies).unwrap_or_default(),
+        remedies: held.map_or_default(remedies),
     }
 }
 

@@ -127,11 +127,7 @@ fn ask(service: &Service, exam: ExamId, stage: Stage, note: String) -> Result<As
         }
     }
     let heading = service.centre.read(|state| {
-        let audit = state
-            .audit_from(1)
-            .next_back()
-            .map(AuditEntry::head)
-            .unwrap_or_default();
+        let audit = state.audit_from(1).next_back().map_or_default(AuditEntry::head);
         Heading {
             number: state.next_publication(exam),
             stage,

@@ -65,8 +65,7 @@ fn row(state: &State, exam: &Exam) -> ReportedExam {
         title: exam.settings.title.clone(),
         district: state
             .test(exam.id())
-            .map(|test| query::district_name(state, test.district))
-            .unwrap_or_default(),
+            .map_or_default(|test| query::district_name(state, test.district)),
         opens: terms.map(|terms| terms.opens().0).min().unwrap_or_default(),
     }
 }

@@ -11,7 +11,7 @@ use protocol::{
     roster::access_code,
     time::Instant,
 };
-use rand::{Rng as _, SeedableRng as _, rngs::StdRng};
+use rand::{RngExt as _, SeedableRng as _, rngs::StdRng};
 use serde_json::json;
 
 use super::{

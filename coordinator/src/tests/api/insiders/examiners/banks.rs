@@ -25,9 +25,7 @@ fn four_from(source: &str) -> Value {
 
 /// Uploads a file as one officer and asks to share it. Returns its only paper.
 async fn ask_to_share(board: &Board, file: &str, replaces: Option<u32>) -> String {
-    let bank = replaces
-        .map(|number| format!("&bank={number}"))
-        .unwrap_or_default();
+    let bank = replaces.map_or_default(|number| format!("&bank={number}"));
     let path = format!("banks?title=Training&share=true&confirmed=true{bank}");
     let saved = board.send("asha", &path, file).await.unwrap();
     assert_eq!(saved["decided"]["done"], false);

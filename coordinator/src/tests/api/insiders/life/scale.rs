@@ -75,7 +75,7 @@ impl World {
         let shown = names(&request["closing"]["scale"]["scale"]);
         self.check_shown_scale(&shown);
         let proof = Proof::verify(&self.board.text("exams/tet/editions/1/proof").await).unwrap();
-        let signed = proof.manifest.scale.map(|one| one.papers).unwrap_or_default();
+        let signed = proof.manifest.scale.map_or_default(|one| one.papers);
         if signed != shown {
             self.breach(
                 Breach::ClosingSignsAnotherScale,

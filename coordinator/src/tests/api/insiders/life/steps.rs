@@ -5,7 +5,7 @@ mod shifts;
 use std::{fmt, ops::Range};
 
 use exams::{Hold, Stage};
-use rand::{Rng as _, SeedableRng as _, rngs::StdRng, seq::IndexedRandom as _};
+use rand::{RngExt as _, SeedableRng as _, rngs::StdRng, seq::IndexedRandom as _};
 
 pub(super) use self::shifts::{BankAct, Edit, Meanwhile, ShiftAct, Way};
 

@@ -161,7 +161,9 @@ impl World {
         let sitting = self.model.last_sitting(test)?;
         let ends = self.board.cluster.until(|state| {
             let one = state.sitting(SittingId(sitting.id))?;
-            Some(state.all_terms(one).next()?.ends().0).filter(|_| state.is_released(one.paper))
+            state
+                .is_released(one.paper)
+                .then_some(state.all_terms(one).next()?.ends().0)
         });
         (sitting.ends, sitting.phase) = (ends.await, Phase::Running);
         Some(())

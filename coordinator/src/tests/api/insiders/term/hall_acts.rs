@@ -9,7 +9,7 @@ use protocol::{
     response::Response,
     time::Instant,
 };
-use rand::{Rng as _, SeedableRng as _, rngs::StdRng};
+use rand::{RngExt as _, SeedableRng as _, rngs::StdRng};
 use state::{Command, SubjectCommand, deliveries::DeliveryCommand};
 
 use super::{

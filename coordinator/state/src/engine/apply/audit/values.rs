@@ -97,7 +97,7 @@ impl Reader<'_> {
             let own = given.rev().find(|given| given.marker == marker);
             self.put(
                 format!("script {script}"),
-                [("marks", own.map(|given| given.marks.clone()).unwrap_or_default())],
+                [("marks", own.map_or_default(|given| given.marks.clone()))],
             );
         }
     }
@@ -226,11 +226,7 @@ impl Reader<'_> {
     }
 
     fn paper(&mut self, paper: PaperRef) -> Option<()> {
-        let release = self
-            .state
-            .schedule(paper)
-            .map(|row| time(row.at))
-            .unwrap_or_default();
+        let release = self.state.schedule(paper).map_or_default(|row| time(row.at));
         let key = self.state.paper(paper)?.key_version.to_string();
         self.put(
             format!("paper {paper}"),

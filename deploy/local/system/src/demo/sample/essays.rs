@@ -4,7 +4,7 @@ use protocol::{
     ids::{ItemNo, OptionId},
     response::Response,
 };
-use rand::{Rng, SeedableRng, rngs::StdRng};
+use rand::{RngExt, SeedableRng, rngs::StdRng};
 
 pub(crate) const PAPER: &str = include_str!("../../../../sample/essay-paper.csv");
 

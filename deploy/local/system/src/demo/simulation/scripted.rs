@@ -7,7 +7,7 @@ use protocol::{
     ids::{ItemNo, SittingId},
     response::Response,
 };
-use rand::{SeedableRng, rngs::StdRng};
+use rand::rngs::StdRng;
 
 use super::{IS_ELSEWHERE, RETRY_LIMIT, hall};
 use crate::{
@@ -52,7 +52,7 @@ pub(crate) async fn sit(
         saved.refused
     );
     client
-        .submit_with_retry(&submission_id(&mut StdRng::from_os_rng()), RETRY_LIMIT)
+        .submit_with_retry(&submission_id(&mut rand::make_rng::<StdRng>()), RETRY_LIMIT)
         .await?;
     Ok(())
 }

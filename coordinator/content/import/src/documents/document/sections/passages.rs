@@ -47,7 +47,7 @@ impl Reader<'_> {
             // If the setter marked this line as a passage and its question range does not fit, ignore the range. The
             // mismatch is presumably why they marked it.
             let is_due = [1, self.numbers[0].saturating_add(1)].contains(range.start());
-            self.range = Some(range).filter(|_| is_due || line.said.is_none());
+            self.range = (is_due || line.said.is_none()).then_some(range);
             // Remove the range from the text, because candidates see the questions under other numbers.
             if line.text[..bytes.start].ends_with(['(', '['])
                 && line.text[bytes.end..].starts_with([')', ']'])

@@ -43,7 +43,7 @@ pub(super) fn in_file_order(interaction: &Interaction) -> Vec<PairLine> {
 /// answers that are equal in one must be equal in all.
 fn name(passages: &Passages) -> String {
     let main = passages.get("en").or_else(|| passages.values().next());
-    main.map(Passage::sense).unwrap_or_default()
+    main.map_or_default(Passage::sense)
 }
 
 /// Builds a matching item and its key. Columns are deduplicated and sorted by [`name`].

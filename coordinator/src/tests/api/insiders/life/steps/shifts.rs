@@ -1,7 +1,7 @@
 //! The acts of an exam in several shifts, whose papers may come from a bank, and random sequences of them.
 
 use exams::Stage;
-use rand::Rng as _;
+use rand::RngExt as _;
 
 use super::{
     Dice,

@@ -10,7 +10,7 @@ use std::{
 
 use daemon::{Clock, Tasks};
 use futures::future::join_all;
-use openraft::ServerState;
+use openraft::{ReadPolicy, ServerState, async_runtime::WatchReceiver};
 use protocol::{
     frame::Frame,
     ids::{CoordinatorId, LogId, Sequence},
@@ -32,7 +32,7 @@ use super::{
     rollback_guard::RollbackGuard,
     settings::RaftSettings,
     state_machine::Machine,
-    types::Raft,
+    types::{Metrics, TypeConfig},
 };
 use crate::{
     clock::ClockReading,
@@ -52,6 +52,8 @@ const BARRIER_TRY_WITHIN: Duration = Duration::from_secs(2);
 
 /// The pause before the leader is asked again for the read index.
 const ASK_AGAIN_AFTER: Duration = Duration::from_millis(100);
+
+pub(super) type Raft = openraft::Raft<TypeConfig, Machine>;
 
 /// This coordinator's handle to the replicated state and the Raft cluster.
 #[derive(Clone)]
@@ -164,7 +166,7 @@ impl Centre {
 
     /// Returns the current leader, if this coordinator knows of one.
     pub fn leader(&self) -> Option<CoordinatorId> {
-        let leader = self.inner.raft.metrics().borrow().current_leader;
+        let leader = self.inner.raft.metrics().borrow_watched().current_leader;
         // A removed leader still counts as the leader until the others have elected a new one.
         leader
             .map(CoordinatorId)
@@ -174,7 +176,7 @@ impl Centre {
     /// Returns whether this coordinator believes that it is the leader. Another may have been elected across a network
     /// partition.
     pub fn is_leader(&self) -> bool {
-        let state = self.inner.raft.metrics().borrow().state;
+        let state = self.inner.raft.metrics().borrow_watched().state;
         state == ServerState::Leader && !self.was_removed(self.id())
     }
 
@@ -249,8 +251,8 @@ impl Centre {
 
     /// On the leader, confirms its leadership with a quorum and returns the read index.
     pub(super) async fn read_from_here(&self) -> PeerResponse {
-        match self.inner.raft.get_read_log_id().await {
-            Ok((read, _)) => PeerResponse::ReadFrom(read.map_or(0, |entry| entry.index)),
+        match self.inner.raft.get_read_log_id(ReadPolicy::ReadIndex).await {
+            Ok((read, _)) => PeerResponse::ReadFrom(read.log_id().index),
             Err(error) => PeerResponse::Failed(error.to_string()),
         }
     }
@@ -266,7 +268,7 @@ impl Centre {
 
     /// Returns Raft's members, sorted by id.
     pub fn members(&self) -> Vec<Member> {
-        let metrics = self.inner.raft.metrics().borrow().clone();
+        let metrics = self.inner.raft.metrics().borrow_watched().clone();
         let membership = metrics.membership_config.membership();
         // During joint consensus the old voters are still needed, so report only those as voters.
         let voters = membership.get_joint_config().first().cloned().unwrap_or_default();
@@ -302,11 +304,7 @@ impl Centre {
 
     /// Returns whether member `id` answered within the maximum election timeout. Returns `None` unless this coordinator
     /// is the leader.
-    fn answered_recently(
-        &self,
-        metrics: &openraft::RaftMetrics<u64, openraft::BasicNode>,
-        id: u64,
-    ) -> Option<bool> {
+    fn answered_recently(&self, metrics: &Metrics, id: u64) -> Option<bool> {
         metrics.replication.as_ref()?;
         Some(self.inner.peers.answered_within(
             CoordinatorId(id),
@@ -414,7 +412,7 @@ impl Centre {
     }
 
     pub(super) fn address_of(&self, id: CoordinatorId) -> Option<String> {
-        let metrics = self.inner.raft.metrics().borrow().clone();
+        let metrics = self.inner.raft.metrics().borrow_watched().clone();
         metrics
             .membership_config
             .membership()

@@ -83,14 +83,13 @@ impl EntryCache {
 
 #[cfg(test)]
 mod tests {
-    use openraft::{CommittedLeaderId, EntryPayload};
+    use openraft::EntryPayload;
 
     use super::*;
-    use crate::raft::types::EntryId;
 
     fn entries(indices: std::ops::Range<u64>) -> Vec<Entry> {
         let entry = |index| Entry {
-            log_id: EntryId::new(CommittedLeaderId::new(1, 1), index),
+            log_id: crate::raft::types::entry_id(1, 1, index),
             payload: EntryPayload::Blank,
         };
         indices.map(entry).collect()

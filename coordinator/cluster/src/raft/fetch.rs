@@ -177,7 +177,7 @@ impl Fetched {
     fn end_and_count(&self) -> (Watermark, u64) {
         match self {
             Self::Frames(frames) => (
-                frames.last().map(Watermark::after).unwrap_or_default(),
+                frames.last().map_or_default(Watermark::after),
                 frames.len() as u64,
             ),
             Self::Runs(runs) => (runs.end, runs.frame_count),

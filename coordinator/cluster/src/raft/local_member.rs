@@ -1,17 +1,16 @@
 //! What this coordinator reports about itself in each peer heartbeat.
 
-use std::sync::OnceLock;
+use std::{fmt, sync::OnceLock};
 
+use openraft::async_runtime::WatchReceiver;
 use store::disk::Disk;
-use tokio::sync::watch;
 
 use super::{
     message::Heartbeat,
-    types::{EntryId, Metrics},
+    types::{EntryId, MetricsWatch},
 };
 
 /// The sources of this coordinator's [`Heartbeat`].
-#[derive(Debug)]
 pub(super) struct LocalMember {
     /// A random number that identifies this run of the coordinator, from startup to shutdown.
     pub(super) life: u64,
@@ -20,12 +19,18 @@ pub(super) struct LocalMember {
     /// The last applied entry at startup, for use until Raft's own metrics arrive a moment later.
     pub(super) applied_before: Option<EntryId>,
     /// Raft's metrics, set as soon as Raft runs. Until then there is no heartbeat.
-    pub(super) metrics: OnceLock<watch::Receiver<Metrics>>,
+    pub(super) metrics: OnceLock<MetricsWatch>,
+}
+
+impl fmt::Debug for LocalMember {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "LocalMember({})", self.link_address)
+    }
 }
 
 impl LocalMember {
     pub(super) fn heartbeat(&self) -> Option<Heartbeat> {
-        let metrics = self.metrics.get()?.borrow().clone();
+        let metrics = self.metrics.get()?.borrow_watched().clone();
         Some(Heartbeat {
             life: self.life,
             link_address: self.link_address.clone(),

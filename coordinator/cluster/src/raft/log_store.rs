@@ -1,13 +1,8 @@
 //! Implements openraft's log storage on top of [`Wal`]. Writes run on blocking threads, and are acknowledged only once
 //! they are on the disk. openraft issues one write at a time.
 //!
-//! A purge waits until the state machine has the purged entries on its disk. openraft 0.9 purges as soon as it has
-//! *asked* the state machine to install a snapshot, and a crash in between would leave neither the entries nor the
-//! state.
-//!
-//! **After a restart, a coordinator leads only by a new election.** openraft resumes leadership if it finds its own
-//! committed vote. But the files may be an older copy, and log indices would then be reused. So a coordinator's vote
-//! for itself is read back as uncommitted.
+//! A purge waits until the state machine has the purged entries on its disk. Otherwise a crash while a snapshot is
+//! installed could leave neither the entries nor the state.
 
 use std::{
     fmt::Debug,
@@ -18,19 +13,18 @@ use std::{
 };
 
 use openraft::{
-    AnyError, LogState, OptionalSend, RaftLogReader,
-    storage::{LogFlushed, RaftLogStorage},
+    LogState, OptionalSend, RaftLogReader,
+    storage::{IOFlushed, RaftLogStorage},
 };
 
 use bytes::Bytes;
 use daemon::CancellationToken;
-use protocol::ids::CoordinatorId;
 use store::disk::Disk;
 use tokio::sync::watch;
 
 use super::{
     entry_cache::EntryCache,
-    types::{Entry, EntryId, StorageError, StorageIoError, TypeConfig, Vote},
+    types::{Entry, EntryId, TypeConfig, Vote},
     wal::{READ_BYTES_MAX, Wal, WalError},
 };
 
@@ -40,7 +34,6 @@ const ROOM_BYTES: u64 = 24 << 20;
 /// The Raft log. Clones share it.
 #[derive(Debug, Clone)]
 pub(super) struct LogStore {
-    own: CoordinatorId,
     wal: Arc<Mutex<Wal>>,
     cache: Arc<Mutex<EntryCache>>,
     applied: Option<(watch::Receiver<u64>, CancellationToken)>,
@@ -49,9 +42,8 @@ pub(super) struct LogStore {
 
 impl LogStore {
     /// Opens or creates the log in `dir`. Blocks.
-    pub(super) fn open(own: CoordinatorId, dir: &Path, segment_bytes: u64) -> Result<Self, WalError> {
+    pub(super) fn open(dir: &Path, segment_bytes: u64) -> Result<Self, WalError> {
         Ok(Self {
-            own,
             wal: Arc::new(Mutex::new(Wal::open(dir, segment_bytes)?)),
             cache: Arc::default(),
             applied: None,
@@ -163,7 +155,7 @@ impl LogStore {
         &self,
         range: impl RangeBounds<u64> + Send + 'static,
         bytes_max: usize,
-    ) -> Result<Vec<Entry>, StorageError> {
+    ) -> io::Result<Vec<Entry>> {
         if let Some(entries) = self.cache().get(&range, bytes_max) {
             return Ok(entries);
         }
@@ -173,7 +165,7 @@ impl LogStore {
         let read = reading
             .await
             .unwrap_or_else(|error| Err(WalError::Failed(error.to_string())));
-        read.map_err(|error| StorageIoError::read_logs(AnyError::new(&error)).into())
+        read.map_err(io::Error::other)
     }
 }
 
@@ -181,20 +173,24 @@ impl RaftLogReader<TypeConfig> for LogStore {
     async fn try_get_log_entries<RB: RangeBounds<u64> + Clone + Debug + OptionalSend>(
         &mut self,
         range: RB,
-    ) -> Result<Vec<Entry>, StorageError> {
+    ) -> io::Result<Vec<Entry>> {
         let range = (range.start_bound().cloned(), range.end_bound().cloned());
         self.read(range, usize::MAX).await
     }
 
-    async fn limited_get_log_entries(&mut self, start: u64, end: u64) -> Result<Vec<Entry>, StorageError> {
+    async fn limited_get_log_entries(&mut self, start: u64, end: u64) -> io::Result<Vec<Entry>> {
         self.read(start..end, READ_BYTES_MAX).await
+    }
+
+    async fn read_vote(&mut self) -> io::Result<Option<Vote>> {
+        Ok(self.lock().vote())
     }
 }
 
 impl RaftLogStorage<TypeConfig> for LogStore {
     type LogReader = Self;
 
-    async fn get_log_state(&mut self) -> Result<LogState<TypeConfig>, StorageError> {
+    async fn get_log_state(&mut self) -> io::Result<LogState<TypeConfig>> {
         let wal = self.lock();
         Ok(LogState {
             last_purged_log_id: wal.purged(),
@@ -206,31 +202,23 @@ impl RaftLogStorage<TypeConfig> for LogStore {
         self.clone()
     }
 
-    async fn save_vote(&mut self, vote: &Vote) -> Result<(), StorageError> {
+    async fn save_vote(&mut self, vote: &Vote) -> io::Result<()> {
         let vote = *vote;
         let saved = self.write(move |wal| wal.save_vote(vote)).await;
-        saved.map_err(|error| StorageIoError::write_vote(AnyError::new(&error)).into())
+        saved.map_err(io::Error::other)
     }
 
-    async fn read_vote(&mut self) -> Result<Option<Vote>, StorageError> {
-        let vote = self.lock().vote();
-        Ok(vote.map(|vote| Vote {
-            committed: vote.committed && vote.leader_id.node_id != self.own.0,
-            ..vote
-        }))
-    }
-
-    async fn save_committed(&mut self, committed: Option<EntryId>) -> Result<(), StorageError> {
+    async fn save_committed(&mut self, committed: Option<EntryId>) -> io::Result<()> {
         // This only writes a few bytes to the page cache, so it needs no blocking thread.
         let saved = self.lock().note_committed(committed);
-        saved.map_err(|error| StorageIoError::write_logs(AnyError::new(&error)).into())
+        saved.map_err(io::Error::other)
     }
 
-    async fn read_committed(&mut self) -> Result<Option<EntryId>, StorageError> {
+    async fn read_committed(&mut self) -> io::Result<Option<EntryId>> {
         Ok(self.lock().committed())
     }
 
-    async fn append<I>(&mut self, entries: I, callback: LogFlushed<TypeConfig>) -> Result<(), StorageError>
+    async fn append<I>(&mut self, entries: I, callback: IOFlushed<TypeConfig>) -> io::Result<()>
     where
         I: IntoIterator<Item = Entry> + OptionalSend,
         I::IntoIter: OptionalSend,
@@ -247,45 +235,40 @@ impl RaftLogStorage<TypeConfig> for LogStore {
             Ok(())
         };
         let written = self.write(append).await;
-        match written {
-            Ok(()) => {
-                callback.log_io_completed(Ok(()));
-                Ok(())
-            }
-            Err(error) => {
-                callback.log_io_completed(Err(io::Error::other(error.to_string())));
-                Err(StorageIoError::write_logs(AnyError::new(&error)).into())
-            }
-        }
+        let outcome = written.as_ref().copied();
+        callback.io_completed(outcome.map_err(|error| io::Error::other(error.to_string())));
+        written.map_err(io::Error::other)
     }
 
-    async fn truncate(&mut self, from: EntryId) -> Result<(), StorageError> {
+    async fn truncate_after(&mut self, kept: Option<EntryId>) -> io::Result<()> {
+        let Some(from) = self.lock().first_after(kept) else {
+            return Ok(());
+        };
         self.cache().truncate(from.index);
         let truncated = self.write(move |wal| wal.truncate(from)).await;
-        truncated.map_err(|error| StorageIoError::write_logs(AnyError::new(&error)).into())
+        truncated.map_err(io::Error::other)
     }
 
-    async fn purge(&mut self, upto: EntryId) -> Result<(), StorageError> {
+    async fn purge(&mut self, upto: EntryId) -> io::Result<()> {
         if let Some((applied, failed)) = &mut self.applied {
             // Stop waiting if the state machine fails, because Raft cannot notice that failure while it is blocked
             // here.
             let applied = failed.run_until_cancelled(applied.wait_for(|at| *at >= upto.index));
             if applied.await.is_none_or(|applied| applied.is_err()) {
-                let why = AnyError::error("the state takes nothing more, so nothing more is purged");
-                return Err(StorageIoError::write_logs(why).into());
+                return Err(io::Error::other(
+                    "the state takes nothing more, so nothing more is purged",
+                ));
             }
         }
         self.cache().purge(upto.index);
         let purged = self.write(move |wal| wal.purge(upto)).await;
-        purged.map_err(|error| StorageIoError::write_logs(AnyError::new(&error)).into())
+        purged.map_err(io::Error::other)
     }
 }
 
 #[cfg(test)]
 mod tests {
     use std::time::Duration;
-
-    use openraft::CommittedLeaderId;
 
     use super::*;
 
@@ -294,10 +277,10 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let (applied, seen) = watch::channel(4);
         let failed = CancellationToken::new();
-        let mut store = LogStore::open(CoordinatorId(1), dir.path(), 1 << 20)
+        let mut store = LogStore::open(dir.path(), 1 << 20)
             .unwrap()
             .purging_after(seen, failed.clone());
-        let upto = EntryId::new(CommittedLeaderId::new(1, 1), 5);
+        let upto = crate::raft::types::entry_id(1, 1, 5);
         let early = tokio::time::timeout(Duration::from_millis(50), store.purge(upto)).await;
         assert!(early.is_err(), "it waits");
         assert_eq!(store.purged(), None);
@@ -306,7 +289,7 @@ mod tests {
         assert_eq!(store.purged(), Some(upto));
         // If a snapshot cannot be installed, its entries are kept and Raft gets an error.
         failed.cancel();
-        let next = EntryId::new(CommittedLeaderId::new(1, 1), 9);
+        let next = crate::raft::types::entry_id(1, 1, 9);
         assert!(store.purge(next).await.is_err());
         assert_eq!(store.purged(), Some(upto));
     }

@@ -8,7 +8,7 @@ use std::{
 };
 
 use link::Backoff;
-use openraft::{BasicNode, ChangeMembers};
+use openraft::{BasicNode, ChangeMembers, async_runtime::WatchReceiver};
 use protocol::{ids::CoordinatorId, wire::join::Newcomer};
 use state::State;
 use tokio::{
@@ -25,6 +25,9 @@ use super::{
 
 /// A membership change times out after this long without progress in sending entries or a snapshot.
 const CHANGE_SILENCE: Duration = Duration::from_secs(30);
+
+/// How long a removed coordinator stays a learner, so that it hears of its removal.
+const FAREWELL: Duration = Duration::from_secs(1);
 
 /// The timeout for an admission request. After it, the leader carries on with the change, and the newcomer asks again.
 const ADMIT_WITHIN: Duration = Duration::from_secs(620);
@@ -115,22 +118,22 @@ impl Centre {
         })
     }
 
-    /// Waits until a removed coordinator is no longer a voter in the local membership. Returns `false` on timeout.
+    /// Waits until a removed coordinator has left the local membership. Returns `false` on timeout.
     pub async fn is_out(&self, id: CoordinatorId) -> bool {
         let mut metrics = self.inner.raft.metrics();
         let own = self.id();
-        let out = metrics.wait_for(|metrics| {
+        let out = metrics.wait_until(|metrics| {
             let membership = metrics.membership_config.membership();
-            let votes = membership.voter_ids().any(|voter| voter == id.0);
-            // The removed coordinator itself never receives the final configuration, only the joint one.
-            !votes || (id == own && membership.get_joint_config().len() > 1)
+            // The removed coordinator itself hears only that it has become a learner.
+            membership.get_node(&id.0).is_none()
+                || (id == own && membership.voter_ids().all(|voter| voter != id.0))
         });
         timeout(CHANGE_SILENCE, out).await.is_ok_and(|out| out.is_ok())
     }
 
     /// Returns whether the cluster is in joint consensus.
     fn is_changing(&self) -> bool {
-        let metrics = self.inner.raft.metrics().borrow().clone();
+        let metrics = self.inner.raft.metrics().borrow_watched().clone();
         metrics.membership_config.membership().get_joint_config().len() > 1
     }
 
@@ -159,10 +162,10 @@ impl Centre {
     }
 
     /// Waits until a learner has replicated `entry`. openraft's own wait returns while thousands of entries are still
-    /// missing, and each membership change restarts a snapshot transfer that is in flight.
+    /// missing.
     async fn wait_for_learner(&self, id: CoordinatorId, entry: EntryId) -> Result<(), String> {
         let mut metrics = self.inner.raft.metrics();
-        let ended = metrics.wait_for(|metrics| match &metrics.replication {
+        let ended = metrics.wait_until(|metrics| match &metrics.replication {
             Some(matched) => matched.get(&id.0).copied().flatten() >= Some(entry),
             // This coordinator is no longer the leader, so the next step will fail.
             None => true,
@@ -178,10 +181,16 @@ impl Centre {
                 return Err("it is the only voter; add another first".to_owned());
             }
             let removed = ChangeMembers::RemoveVoters(BTreeSet::from([id.0]));
-            raft.change_membership(removed, false)
-                .await
-                .map_err(|error| error.to_string())?;
-        } else if self.members().iter().any(|member| member.id == id) {
+            // A leader that removes itself leaves at once, because it would go on leading as a learner.
+            let stays_to_hear = id != self.id();
+            let changed = raft.change_membership(removed, stays_to_hear).await;
+            let entry = changed.map_err(|error| error.to_string())?.log_id;
+            if stays_to_hear {
+                // It is often down, which is why it is removed.
+                let _ = timeout(FAREWELL, self.wait_for_learner(id, entry)).await;
+            }
+        }
+        if id != self.id() && self.members().iter().any(|member| member.id == id) {
             let removed = ChangeMembers::RemoveNodes(BTreeSet::from([id.0]));
             raft.change_membership(removed, false)
                 .await
@@ -203,7 +212,7 @@ impl Centre {
     }
 
     fn voters(&self) -> BTreeSet<u64> {
-        let metrics = self.inner.raft.metrics().borrow().clone();
+        let metrics = self.inner.raft.metrics().borrow_watched().clone();
         metrics.membership_config.membership().voter_ids().collect()
     }
 
@@ -276,7 +285,7 @@ impl Centre {
 
     async fn wait_for_vote(&self) {
         let mut metrics = self.inner.raft.metrics();
-        let voter = metrics.wait_for(|metrics| {
+        let voter = metrics.wait_until(|metrics| {
             metrics
                 .membership_config
                 .membership()

@@ -4,7 +4,7 @@
 
 use bytes::Bytes;
 use numbered::numbered;
-use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse, VoteRequest, VoteResponse};
+use openraft::raft::{AppendEntriesRequest, VoteResponse};
 use ops_api::machines::backups::BackupStatus;
 use protocol::ids::{CoordinatorId, LogId, Sequence};
 use serde::{Deserialize, Serialize};
@@ -82,6 +82,28 @@ pub enum UpgradeStep {
 /// Raft's `AppendEntries` request. Without entries, it is Raft's heartbeat.
 pub(super) type Append = AppendEntriesRequest<TypeConfig>;
 
+/// A follower's answer to an [`Append`].
+#[numbered]
+#[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) enum Appended {
+    /// It has all entries of the request on its disk.
+    All = 0,
+    /// It has the entries up to this one on its disk.
+    UpTo(Option<EntryId>) = 1,
+    /// It lacks the entry that precedes those of the request.
+    Conflict = 2,
+    /// It has seen this vote, which is higher than the leader's.
+    HigherVote(Vote) = 3,
+}
+
+/// Raft's `RequestVote`. openraft's own type is not sent, because its encoding changes between releases.
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
+pub(super) struct Candidacy {
+    pub(super) vote: Vote,
+    /// The last entry in the candidate's log.
+    pub(super) last: Option<EntryId>,
+}
+
 /// What a coordinator reports about itself to each peer, every second or two.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(super) struct Heartbeat {
@@ -113,7 +135,7 @@ pub(super) struct HeartbeatReply {
 #[numbered]
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) enum PeerRequest {
-    Vote(VoteRequest<u64>) = 0,
+    Vote(Candidacy) = 0,
     /// Raft's `AppendEntries`, which also serves as its heartbeat.
     Append(Append) = 1,
     /// Raft's `InstallSnapshot`. The snapshot's bytes follow as raw messages. Any number of [`PeerResponse::Working`]
@@ -244,8 +266,8 @@ pub(super) struct SnapshotOffer {
 #[numbered]
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) enum PeerResponse {
-    Vote(VoteResponse<u64>) = 0,
-    Append(AppendEntriesResponse<u64>) = 1,
+    Vote(VoteResponse<TypeConfig>) = 0,
+    Append(Appended) = 1,
     /// A keep-alive while the receiver of a snapshot is still fetching frames or installing.
     Working = 2,
     /// The receiver's vote. The snapshot is installed, unless this vote is higher than the leader's.

@@ -4,11 +4,12 @@
 use std::{future::Future, time::Duration};
 
 use bytes::Bytes;
+use daemon::CancellationToken;
 use openraft::{
-    BasicNode, OptionalSend, RaftNetwork, RaftNetworkFactory,
-    error::{Fatal, NetworkError, RPCError, RaftError, ReplicationClosed, StreamingError, Unreachable},
+    BasicNode, OptionalSend, RaftNetworkFactory, RaftNetworkV2,
+    errors::{NetworkError, RPCError, ReplicationClosed, StreamingError, Unreachable},
     network::RPCOption,
-    raft::{AppendEntriesResponse, SnapshotResponse, VoteRequest, VoteResponse},
+    raft::{AppendError, AppendResult, SnapshotResponse, VoteRequest, VoteResponse},
 };
 use protocol::ids::CoordinatorId;
 use tokio::{sync::mpsc, task::spawn_blocking};
@@ -16,15 +17,16 @@ use tokio::{sync::mpsc, task::spawn_blocking};
 use super::{
     activity::Activity,
     appender::Appender,
-    message::{Append, PeerRequest, PeerResponse, SnapshotOffer, transfer_heartbeat},
+    message::{Append, Appended, Candidacy, PeerRequest, PeerResponse, SnapshotOffer, transfer_heartbeat},
     peers::{AskError, Peers},
+    snapshot::Spool,
     state_disk::StateDiskError,
     state_machine::{Machine, OpenSnapshot},
     target::{TRANSFER_SILENCE, Target},
     types::{Snapshot, TypeConfig, Vote},
 };
 
-type RpcError = RPCError<u64, BasicNode, RaftError<u64>>;
+type RpcError = RPCError<TypeConfig>;
 
 /// The number of snapshot pieces that are read ahead.
 const PIECES_AHEAD: usize = 64;
@@ -35,6 +37,7 @@ pub(super) struct Network {
     pub(super) machine: Machine,
     pub(super) heartbeat_every: Duration,
     pub(super) sending: Activity,
+    pub(super) stop: CancellationToken,
 }
 
 /// Sends Raft's RPCs to one peer.
@@ -42,6 +45,8 @@ pub(super) struct Caller {
     target: Target,
     appender: Appender,
     machine: Machine,
+    /// Ends a transfer when the coordinator stops. openraft would let it finish, and keep the stores open meanwhile.
+    stop: CancellationToken,
 }
 
 impl RaftNetworkFactory<TypeConfig> for Network {
@@ -59,6 +64,7 @@ impl RaftNetworkFactory<TypeConfig> for Network {
             appender: Appender::new(target.clone()),
             target,
             machine: self.machine.clone(),
+            stop: self.stop.clone(),
         }
     }
 }
@@ -85,7 +91,8 @@ impl Caller {
                 .len() as u64;
             self.target.sending.record();
         }
-        tracing::info!(id = made.meta.snapshot_id, bytes, "a snapshot was made");
+        let entry = made.meta.last_log_id.map_or(0, |entry| entry.index);
+        tracing::info!(entry, bytes, "a snapshot was made");
         Ok((made, bytes))
     }
 
@@ -96,7 +103,7 @@ impl Caller {
         let unanswered = |why: String| AskError::Unanswered { id, why };
         // Send a heartbeat first, to avoid building a snapshot for a peer that is down or would reject it.
         let asked = self.target.append(transfer_heartbeat(vote)).await?;
-        if let AppendEntriesResponse::HigherVote(higher) = asked {
+        if let Appended::HigherVote(higher) = asked {
             return Ok(higher);
         }
         let (made, bytes) = self
@@ -156,32 +163,53 @@ fn rpc_error(error: &AskError) -> RpcError {
     }
 }
 
-impl RaftNetwork<TypeConfig> for Caller {
+impl RaftNetworkV2<TypeConfig> for Caller {
+    type SnapshotData = Spool;
+
     async fn append_entries(
         &mut self,
         rpc: Append,
-        option: RPCOption,
-    ) -> Result<AppendEntriesResponse<u64>, RpcError> {
-        let appended = if rpc.entries.is_empty() {
-            self.target.heartbeat(rpc, option.hard_ttl()).await
-        } else {
-            self.appender.append(rpc).await
+        _option: RPCOption,
+    ) -> Result<AppendResult<TypeConfig>, RpcError> {
+        let (previous, last) = (rpc.prev_log_id, rpc.last_log_id());
+        let sending = async {
+            if rpc.entries.is_empty() {
+                self.target.heartbeat(rpc).await
+            } else {
+                self.appender.append(rpc).await
+            }
         };
-        appended.map_err(|error| rpc_error(&error))
+        let Some(appended) = self.stop.run_until_cancelled(sending).await else {
+            return Err(RPCError::Unreachable(Unreachable::from_string(
+                "this coordinator stops",
+            )));
+        };
+        Ok(match appended.map_err(|error| rpc_error(&error))? {
+            Appended::All => Ok(last),
+            Appended::UpTo(held) => Ok(held),
+            Appended::HigherVote(higher) => Err(AppendError::HigherVote(higher)),
+            Appended::Conflict => {
+                let impossible =
+                    || rpc_error(&self.target.unexpected(PeerResponse::Append(Appended::Conflict)));
+                let log_id = previous.ok_or_else(impossible)?;
+                Err(AppendError::Conflict { log_id, hint: None })
+            }
+        })
     }
 
     async fn vote(
         &mut self,
-        rpc: VoteRequest<u64>,
+        rpc: VoteRequest<TypeConfig>,
         option: RPCOption,
-    ) -> Result<VoteResponse<u64>, RpcError> {
+    ) -> Result<VoteResponse<TypeConfig>, RpcError> {
         let Target {
             peers, id, address, ..
         } = &self.target;
-        match peers
-            .ask(*id, address, &PeerRequest::Vote(rpc), option.hard_ttl())
-            .await
-        {
+        let ask = PeerRequest::Vote(Candidacy {
+            vote: rpc.vote,
+            last: rpc.last_log_id,
+        });
+        match peers.ask(*id, address, &ask, option.hard_ttl()).await {
             Ok(PeerResponse::Vote(response)) => Ok(response),
             Ok(other) => Err(rpc_error(&self.target.unexpected(other))),
             Err(error) => Err(rpc_error(&error)),
@@ -194,7 +222,7 @@ impl RaftNetwork<TypeConfig> for Caller {
         _snapshot: Snapshot,
         cancel: impl Future<Output = ReplicationClosed> + OptionalSend + 'static,
         _option: RPCOption,
-    ) -> Result<SnapshotResponse<u64>, StreamingError<TypeConfig, Fatal<u64>>> {
+    ) -> Result<SnapshotResponse<TypeConfig>, StreamingError<TypeConfig>> {
         let target = self.target.clone();
         let sent = tokio::select! {
             closed = cancel => return Err(StreamingError::Closed(closed)),

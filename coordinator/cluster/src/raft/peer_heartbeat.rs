@@ -13,6 +13,7 @@ use std::{
 
 use futures::future::join_all;
 use link::Connection;
+use openraft::async_runtime::WatchReceiver;
 use ops_api::{Alarm, AlarmKind, AlarmPlace};
 use protocol::ids::CoordinatorId;
 use store::disk::{Space, SpaceState};
@@ -230,7 +231,7 @@ impl Centre {
     }
 
     fn last_entry(&self) -> Option<u64> {
-        self.inner.raft.metrics().borrow().last_log_index
+        self.inner.raft.metrics().borrow_watched().last_log_index
     }
 
     pub(super) fn note(&self, text: String) {

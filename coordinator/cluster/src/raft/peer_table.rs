@@ -319,15 +319,13 @@ impl PeerTable {
 
 #[cfg(test)]
 mod tests {
-    use openraft::CommittedLeaderId;
-
     use super::*;
     use crate::raft::types::Vote;
 
     const TWO: CoordinatorId = CoordinatorId(2);
 
     fn at(index: u64) -> EntryId {
-        EntryId::new(CommittedLeaderId::new(1, 1), index)
+        crate::raft::types::entry_id(1, 1, index)
     }
 
     fn heartbeat(life: u64, applied: u64) -> Heartbeat {
@@ -335,7 +333,7 @@ mod tests {
             life,
             link_address: format!("10.0.0.{life}:7400"),
             applied: Some(at(applied)),
-            vote: Vote::default(),
+            vote: Vote::new(0, 0),
             space: None,
         }
     }

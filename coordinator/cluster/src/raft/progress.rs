@@ -1,6 +1,8 @@
 //! This coordinator's Raft term and indices, for metrics.
 
-use super::centre::Centre;
+use openraft::async_runtime::WatchReceiver;
+
+use super::{centre::Centre, types::EntryId};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Progress {
@@ -18,8 +20,8 @@ impl Centre {
     /// Returns the current term and indices. Entries that are committed but not yet applied are between `applied` and
     /// `last`.
     pub fn progress(&self) -> Progress {
-        let metrics = self.inner.raft.metrics().borrow().clone();
-        let index = |entry: Option<openraft::LogId<u64>>| entry.map_or(0, |entry| entry.index);
+        let metrics = self.inner.raft.metrics().borrow_watched().clone();
+        let index = |entry: Option<EntryId>| entry.map_or(0, |entry| entry.index);
         let free = self.inner.proposals.available_permits();
         Progress {
             term: metrics.current_term,

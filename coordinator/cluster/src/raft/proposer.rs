@@ -4,8 +4,12 @@
 
 use std::time::Duration;
 
+use futures::StreamExt;
 use link::Progress;
-use openraft::error::ClientWriteError;
+use openraft::{
+    errors::{ClientWriteError, ForwardReason},
+    raft::WriteOption,
+};
 use protocol::{codec, ids::CoordinatorId};
 use state::{Command, Outcome, Rejection, ScoreRow, Stamped, State};
 use tokio::time::{Instant, sleep, timeout, timeout_at};
@@ -89,9 +93,6 @@ impl Centre {
 
     /// Proposes commands in order without waiting between them, and returns each one's result. If there are several,
     /// all must be idempotent. Together they must fit into one message.
-    ///
-    /// Known gap: `taken` reflects only the last attempt. After `Uncertain` and then `NotLeader`, the caller gets
-    /// `NoLeader`, which says that nothing was changed, although the idempotent commands may have been applied.
     pub async fn propose_all(
         &self,
         by: &str,
@@ -129,30 +130,28 @@ impl Centre {
                 .await
                 .map_err(|error| Rejection::NotPossible(error.to_string()))?;
         }
-        let by: String = by
-            .chars()
-            .scan(0, |bytes, letter| {
-                *bytes += letter.len_utf8();
-                (*bytes <= BY_BYTES_MAX).then_some(letter)
-            })
-            .collect();
+        let by = &by[..by.floor_char_boundary(BY_BYTES_MAX)];
         let deadline = Instant::now() + self.inner.settings.propose_timeout();
         let mut leader = self.leader();
+        let mut may_be_applied = false;
         loop {
             let tried = match leader {
-                Some(id) if id == self.id() => self.propose_here(&by, commands.clone(), deadline).await,
-                Some(id) => self.forward(id, &by, &commands, deadline).await,
+                Some(id) if id == self.id() => self.propose_here(by, commands.clone(), deadline).await,
+                Some(id) => self.forward(id, by, &commands, deadline).await,
                 None => ProposeAttempt::NotLeader(None, "nobody leads".to_owned()),
             };
-            let (hint, why, taken) = match tried {
+            let (hint, why) = match tried {
                 ProposeAttempt::Done(answers) => return Ok(answers),
                 ProposeAttempt::Stopped(why) => return Err(ProposeError::Stopped(why)),
                 ProposeAttempt::Uncertain(why) if !idempotent => return Err(ProposeError::Uncertain(why)),
-                ProposeAttempt::Uncertain(why) => (None, why, true),
-                ProposeAttempt::NotLeader(hint, why) => (hint, why, false),
+                ProposeAttempt::Uncertain(why) => {
+                    may_be_applied = true;
+                    (None, why)
+                }
+                ProposeAttempt::NotLeader(hint, why) => (hint, why),
             };
             if Instant::now() + PAUSE >= deadline {
-                return Err(if taken {
+                return Err(if may_be_applied {
                     ProposeError::Uncertain(why)
                 } else {
                     ProposeError::NoLeader(why)
@@ -165,32 +164,35 @@ impl Centre {
         }
     }
 
-    /// Proposes commands as the leader, including forwarded ones. All are handed to Raft before the first result is
-    /// awaited.
+    /// Proposes commands as the leader, including forwarded ones. Raft accepts all of them or none.
     pub(super) async fn propose_here(
         &self,
         by: &str,
         commands: Vec<Command>,
         deadline: Instant,
     ) -> ProposeAttempt {
-        let mut waiting = Vec::with_capacity(commands.len());
-        for command in commands {
-            let stamped = Stamped {
-                at: self.now(),
-                by: by.to_owned(),
-                command,
-            };
-            match timeout_at(deadline, self.inner.raft.client_write_ff(stamped)).await {
-                Ok(Ok(written)) => waiting.push(written),
-                Ok(Err(fatal)) => return ProposeAttempt::Stopped(fatal.to_string()),
-                Err(_) => return ProposeAttempt::Uncertain("Raft took no more of them in time".to_owned()),
-            }
-        }
-        let mut answers = Vec::with_capacity(waiting.len());
+        let count = commands.len();
+        let stamped = commands.into_iter().map(|command| Stamped {
+            at: self.now(),
+            by: by.to_owned(),
+            command,
+        });
+        let handed = self.inner.raft.client_write_many(stamped, WriteOption::default());
+        let mut results = match timeout_at(deadline, handed).await {
+            Ok(Ok(results)) => results,
+            Ok(Err(fatal)) => return ProposeAttempt::Stopped(fatal.to_string()),
+            Err(_) => return ProposeAttempt::Uncertain("Raft did not take them in time".to_owned()),
+        };
+        let mut answers = Vec::with_capacity(count);
         let silence = self.inner.settings.propose_timeout().saturating_sub(ANSWER_TIME);
-        for written in waiting {
-            match self.inner.sending.timeout_at(deadline, silence, written).await {
-                Some(Ok(Ok(written))) => match written.data.0 {
+        while answers.len() < count {
+            match self
+                .inner
+                .sending
+                .timeout_at(deadline, silence, results.next())
+                .await
+            {
+                Some(Some(Ok(Ok(written)))) => match written.response.0 {
                     Some(answer) => answers.push(answer),
                     None => {
                         return ProposeAttempt::Uncertain(
@@ -198,17 +200,23 @@ impl Centre {
                         );
                     }
                 },
-                Some(Ok(Err(ClientWriteError::ForwardToLeader(forward)))) => {
-                    let leader = forward.leader_id.map(CoordinatorId);
-                    let why = format!("machine {} does not lead", self.id());
-                    // The retry may apply the earlier commands twice, which is safe because commands in a batch are
-                    // idempotent.
-                    return ProposeAttempt::NotLeader(leader, why);
+                // Only this error proves that the entries never reached the log.
+                Some(Some(Ok(Err(ClientWriteError::ForwardToLeader(forward))))) => {
+                    let why = if forward.reason == ForwardReason::LeaseExpired {
+                        format!("no majority answers machine {}", self.id())
+                    } else {
+                        format!("machine {} does not lead", self.id())
+                    };
+                    return ProposeAttempt::NotLeader(forward.leader_id.map(CoordinatorId), why);
                 }
-                Some(Ok(Err(ClientWriteError::ChangeMembershipError(error)))) => {
-                    return ProposeAttempt::Uncertain(error.to_string());
+                Some(Some(Ok(Err(_)))) => {
+                    return ProposeAttempt::Uncertain(
+                        "another machine became the leader meanwhile".to_owned(),
+                    );
                 }
-                Some(Err(_)) => return ProposeAttempt::Stopped("Raft gives no more answers".to_owned()),
+                Some(Some(Err(_)) | None) => {
+                    return ProposeAttempt::Stopped("Raft gives no more answers".to_owned());
+                }
                 None => return ProposeAttempt::Uncertain("no majority confirmed it in time".to_owned()),
             }
         }

@@ -12,7 +12,7 @@ use std::{
 };
 
 use daemon::SystemClock;
-use openraft::{BasicNode, CommittedLeaderId, EntryPayload};
+use openraft::{BasicNode, EntryPayload};
 use protocol::{
     history::History,
     ids::{CoordinatorId, LogId},
@@ -26,7 +26,7 @@ use super::{
     start::{LOG_DIRECTORY, STATE_DIRECTORY, StartError},
     state_disk::{ArchiveEntry, StateDiskError},
     state_machine::{EvictionPolicy, Machine},
-    types::{Entry, EntryId, Vote},
+    types::{Entry, EntryId, LeaderId, Vote},
     wal::Wal,
 };
 
@@ -76,7 +76,7 @@ pub fn make_alone(
     let index = last.map_or(0, |last| last.index);
     let alone = BTreeMap::from([(id.0, BasicNode::new(link_address))]);
     let entry = Entry {
-        log_id: EntryId::new(CommittedLeaderId::new(term, id.0), index + 1),
+        log_id: EntryId::new(LeaderId { term, node_id: id.0 }, index + 1),
         payload: EntryPayload::Membership(alone.into()),
     };
     wal.save_vote(Vote::new(term, id.0))?;

@@ -7,10 +7,8 @@
 
 use std::time::Duration;
 
-use openraft::raft::VoteRequest;
-
 use super::{
-    message::HeartbeatReply,
+    message::{Candidacy, HeartbeatReply},
     types::{EntryId, Vote},
 };
 
@@ -79,11 +77,11 @@ pub(super) fn judge(outcomes: &[HeartbeatOutcome], waited: Duration) -> Option<R
 
 impl RollbackGuard {
     /// Returns the reason to refuse a vote request, or `None` if Raft may handle it.
-    pub(super) fn refuses_vote(&self, asked: &VoteRequest<u64>) -> Option<String> {
+    pub(super) fn refuses_vote(&self, asked: &Candidacy) -> Option<String> {
         let Self::Knows(floor) = self else {
             return self.refuses();
         };
-        if asked.last_log_id < floor.entry {
+        if asked.last < floor.entry {
             return Some("you lack entries that count".to_owned());
         }
         self.refuses_lead(&asked.vote)
@@ -123,8 +121,6 @@ impl RollbackGuard {
 
 #[cfg(test)]
 mod tests {
-    use openraft::CommittedLeaderId;
-
     use super::*;
     use crate::raft::message::Heartbeat;
 
@@ -132,7 +128,7 @@ mod tests {
     const SHORT: Duration = Duration::ZERO;
 
     fn entry(term: u64, index: u64) -> EntryId {
-        EntryId::new(CommittedLeaderId::new(term, 1), index)
+        crate::raft::types::entry_id(term, 1, index)
     }
 
     fn reply(term: u64, applied: u64) -> HeartbeatOutcome {
@@ -176,7 +172,10 @@ mod tests {
     #[test]
     fn who_has_less_than_the_cluster_had_gets_no_vote_from_an_old_copy() {
         let guard = knows(&[reply(3, 90), reply(2, 95)]);
-        let ask = |vote, last| VoteRequest::new(Vote::new(vote, 2), last);
+        let ask = |vote, last| Candidacy {
+            vote: Vote::new(vote, 2),
+            last,
+        };
         assert!(guard.refuses_vote(&ask(4, Some(entry(2, 95)))).is_some());
         assert!(guard.refuses_vote(&ask(4, Some(entry(3, 90)))).is_none());
         assert!(
@@ -198,7 +197,10 @@ mod tests {
         assert!(guard.refuses_lead(&Vote::new_committed(9, 1)).is_some());
         assert!(
             guard
-                .refuses_vote(&VoteRequest::new(Vote::new(9, 1), Some(entry(9, 9))))
+                .refuses_vote(&Candidacy {
+                    vote: Vote::new(9, 1),
+                    last: Some(entry(9, 9))
+                })
                 .is_some()
         );
         assert!(!guard.may_stand(Some(9)));

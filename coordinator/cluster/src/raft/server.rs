@@ -4,6 +4,10 @@
 use std::{sync::Arc, time::Duration};
 
 use link::{Connection, FramedStream, StreamError};
+use openraft::{
+    async_runtime::WatchReceiver,
+    raft::{AppendError, VoteRequest},
+};
 use protocol::{
     ids::{CoordinatorId, LogId},
     watermark::Watermark,
@@ -18,7 +22,9 @@ use tokio::{
 use super::{
     centre::Centre,
     fetch::fetch_logs,
-    message::{Append, PeerRequest, PeerResponse, SNAPSHOT_CHUNK_BYTES_MAX, SnapshotOffer, is_transfer},
+    message::{
+        Append, Appended, PeerRequest, PeerResponse, SNAPSHOT_CHUNK_BYTES_MAX, SnapshotOffer, is_transfer,
+    },
     peer_heartbeat::HeartbeatSource,
     peers::PEER_MESSAGE_BYTES_MAX,
     snapshot::{IN_MEMORY_BYTES_MAX, Spool},
@@ -34,8 +40,8 @@ const STREAMS_MAX: usize = 64;
 /// How often the sender of a snapshot receives a [`PeerResponse::Working`] keep-alive.
 const WORKING_EVERY: Duration = Duration::from_secs(1);
 
-/// A follower takes no entries while more committed bytes than this wait to be applied. openraft queues them in memory
-/// without a bound, and a member that catches up receives them many times faster than it applies them.
+/// A follower takes no entries while more committed bytes than this wait to be applied. They are read into memory
+/// together, and a member that catches up receives them many times faster than it applies them.
 pub(super) const UNAPPLIED_BYTES_MAX: u64 = if cfg!(test) { 256 << 10 } else { 32 << 20 };
 
 /// How long entries wait for that, before the leader is told to send them again. It is below [`TRANSFER_SILENCE`].
@@ -96,12 +102,12 @@ async fn answer(
         _ if !centre.accepts(source) => failed(format_args!(
             "coordinator {peer} runs elsewhere; this is a copy of it"
         )),
-        PeerRequest::Vote(vote) => match centre.guard().refuses_vote(&vote) {
+        PeerRequest::Vote(asked) => match centre.guard().refuses_vote(&asked) {
             Some(why) => PeerResponse::Failed(why),
             None => centre
                 .inner
                 .raft
-                .vote(vote)
+                .vote(VoteRequest::new(asked.vote, asked.last))
                 .await
                 .map_or_else(failed, PeerResponse::Vote),
         },
@@ -168,8 +174,16 @@ async fn append(centre: &Centre, entries: Append) -> PeerResponse {
     if !entries.entries.is_empty() && !wait_for_applying(centre).await {
         return failed("this coordinator is still applying earlier entries");
     }
+    let last = entries.last_log_id();
     let appended = centre.inner.raft.append_entries(entries).await;
-    appended.map_or_else(failed, PeerResponse::Append)
+    appended.map_or_else(failed, |appended| {
+        PeerResponse::Append(match appended {
+            Ok(held) if held == last => Appended::All,
+            Ok(held) => Appended::UpTo(held),
+            Err(AppendError::Conflict { .. }) => Appended::Conflict,
+            Err(AppendError::HigherVote(higher)) => Appended::HigherVote(higher),
+        })
+    })
 }
 
 /// Waits until at most [`UNAPPLIED_BYTES_MAX`] are left to apply. Returns `false` after [`APPLY_WITHIN`].
@@ -189,7 +203,7 @@ async fn accept_snapshot(
     offer: SnapshotOffer,
     stream: &mut FramedStream,
 ) -> Result<PeerResponse, StreamError> {
-    let current = centre.inner.raft.metrics().borrow().vote;
+    let current = centre.inner.raft.metrics().borrow_watched().vote;
     if offer.vote < current {
         return Ok(PeerResponse::Snapshot(current));
     }
@@ -270,7 +284,7 @@ async fn install(
     tracing::info!(from = %sender, entry, bytes = offer.bytes, frames = fetched, "a snapshot is installed");
     let made = Snapshot {
         meta: offer.meta,
-        snapshot: Box::new(spool),
+        snapshot: spool,
     };
     let installed = centre.inner.raft.install_full_snapshot(offer.vote, made).await;
     installed

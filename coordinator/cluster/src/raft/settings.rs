@@ -99,6 +99,11 @@ impl RaftSettings {
             max_payload_entries: 64,
             // The peer heartbeat enables elections once the rollback guard allows them.
             enable_elect: false,
+            enable_leader_restore: Some(false),
+            // A coordinator whose files are an older copy must be able to catch up.
+            allow_log_reversion: Some(true),
+            // A peer that returns must hear the leader before it stands for election, so the pause does not grow.
+            backoff: Some("500ms 500ms 500ms".to_owned()),
             ..openraft::Config::default()
         };
         config

@@ -15,14 +15,14 @@ use std::{
 
 use daemon::{Clock, Tasks};
 use link::Endpoint;
-use openraft::BasicNode;
+use openraft::{BasicNode, async_runtime::WatchReceiver};
 use protocol::ids::CoordinatorId;
 use store::{OpenError, disk::Disk, whole_file};
 use tokio::sync::Semaphore;
 
 use super::{
     activity::Activity,
-    centre::{Centre, Inner},
+    centre::{Centre, Inner, Raft},
     files::RaftFiles,
     log_store::LogStore,
     network::Network,
@@ -32,7 +32,6 @@ use super::{
     salvage::{FrameSource, Salvage},
     settings::{RaftSettings, RaftSettingsError},
     state_machine::{EvictionPolicy, Machine},
-    types::Raft,
     wal::WalError,
 };
 use crate::raft::{local_member::LocalMember, state_disk::StateDiskError};
@@ -219,6 +218,7 @@ async fn assemble(start: Start, opened: Opened, tasks: &Tasks) -> Result<Centre,
         machine: machine.clone(),
         heartbeat_every: Duration::from_millis(start.settings.heartbeat_ms),
         sending: sending.clone(),
+        stop: tasks.shutdown_token(),
     };
     let files = RaftFiles {
         id: start.id,
@@ -243,7 +243,7 @@ async fn assemble(start: Start, opened: Opened, tasks: &Tasks) -> Result<Centre,
     } else {
         RollbackGuard::Asking
     };
-    let inner = Inner {
+    let inner = Arc::new(Inner {
         id: start.id,
         raft,
         machine,
@@ -267,10 +267,8 @@ async fn assemble(start: Start, opened: Opened, tasks: &Tasks) -> Result<Centre,
         trial_marker: start.data.join(upkeep::upgrade::TRIAL_MARKER),
         upgrade_step: Mutex::default(),
         tasks: tasks.clone(),
-    };
-    Ok(Centre {
-        inner: Arc::new(inner),
-    })
+    });
+    Ok(Centre { inner })
 }
 
 fn run_until_stopped(tasks: &Tasks, name: &str, task: impl Future<Output = ()> + Send + 'static) {
@@ -331,8 +329,7 @@ async fn open(
             backup: (!others_have_it).then_some(&*backup),
             ..Salvage::default()
         };
-        let open =
-            |may_be_empty| open_stores((id, &data), &settings, &eviction_policy, salvage, may_be_empty);
+        let open = |may_be_empty| open_stores(&data, &settings, &eviction_policy, salvage, may_be_empty);
         let (stores, lost) = match open(is_new) {
             Err(error) if error.is_caused_by_data() && others_have_it => {
                 let aside = set_aside(&data).map_err(io)?;
@@ -369,7 +366,7 @@ async fn open(
 }
 
 fn open_stores(
-    (id, data): (CoordinatorId, &Path),
+    data: &Path,
     settings: &RaftSettings,
     eviction_policy: &EvictionPolicy,
     salvage: Salvage<'_>,
@@ -377,7 +374,7 @@ fn open_stores(
 ) -> Result<(LogStore, Machine), StartError> {
     let (log_dir, state_dir) = (data.join(LOG_DIRECTORY), data.join(STATE_DIRECTORY));
     let (log, open_log) = (OnceLock::new(), || {
-        LogStore::open(id, &log_dir, settings.segment_bytes)
+        LogStore::open(&log_dir, settings.segment_bytes)
     });
     let raft_log = |visit: &mut dyn FnMut(_) -> _| {
         if let Ok(log) = log.get_or_init(open_log) {

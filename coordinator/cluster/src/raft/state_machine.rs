@@ -12,13 +12,18 @@ mod snapshots;
 use std::{
     collections::{BTreeMap, VecDeque},
     fmt::Display,
+    io,
     path::Path,
     sync::atomic::{AtomicU64, Ordering},
     sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError, RwLock},
 };
 
 use daemon::CancellationToken;
-use openraft::{AnyError, EntryPayload, OptionalSend, RaftSnapshotBuilder, storage::RaftStateMachine};
+use futures::{Stream, TryStreamExt};
+use openraft::{
+    EntryPayload, OptionalSend, RaftSnapshotBuilder,
+    storage::{EntryResponder, RaftStateMachine},
+};
 use protocol::{
     frame::Frame,
     ids::{LogId, Sequence, SittingId},
@@ -34,9 +39,7 @@ use super::{
     restore::{fold_frames, read_rows},
     salvage::Salvage,
     snapshot::Spool,
-    types::{
-        Applied, Entry, EntryId, Membership, Snapshot, SnapshotMeta, StorageError, StorageIoError, TypeConfig,
-    },
+    types::{Applied, Entry, EntryId, Membership, Snapshot, SnapshotMeta, TypeConfig},
 };
 use crate::raft::state_disk::{COMMIT_BYTES, JOURNAL_LEVEL, Manifest, StateDisk, StateDiskError};
 
@@ -94,7 +97,7 @@ impl Machine {
         match fold_frames(&state_disk, &mut state, eviction_policy.before()) {
             Err(StateDiskError::Archive(path)) => {
                 let salvaged = salvage.run(&state_disk, &mut manifest, &mut state);
-                rewound = salvaged.map_err(|error| StateDiskError::Io(path, std::io::Error::other(error)))?;
+                rewound = salvaged.map_err(|error| StateDiskError::Io(path, io::Error::other(error)))?;
                 fold_frames(&state_disk, &mut state, eviction_policy.before())?;
             }
             folded => folded?,
@@ -268,6 +271,22 @@ impl Machine {
         Ok(())
     }
 
+    /// Runs a change on a blocking thread. If it fails, so does the state machine.
+    async fn change<T: Send + 'static>(
+        &self,
+        change: impl FnOnce(&Self) -> Result<T, StateDiskError> + Send + 'static,
+    ) -> io::Result<T> {
+        let machine = self.clone();
+        let changed = daemon::blocking::spawn(move || change(&machine)).await;
+        let failed = |error: &dyn Display| {
+            self.core.failure.raise(error);
+            io::Error::other(error.to_string())
+        };
+        changed
+            .map_err(|error| failed(&error))?
+            .map_err(|error| failed(&error))
+    }
+
     fn raise(&self, alarms: Vec<Alarm>) {
         let mut kept = lock(&self.core.alarms);
         for alarm in alarms {
@@ -304,61 +323,49 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 }
 
 impl RaftSnapshotBuilder<TypeConfig> for Machine {
-    async fn build_snapshot(&mut self) -> Result<Snapshot, StorageError> {
+    type SnapshotData = Spool;
+
+    async fn build_snapshot(&mut self) -> io::Result<Snapshot> {
         let machine = self.clone();
         let made = daemon::blocking::spawn(move || machine.mark_snapshot()).await;
-        Ok(made.map_err(|error| StorageIoError::write_snapshot(None, AnyError::new(&error)))?)
+        made.map_err(io::Error::other)
     }
 }
 
 impl RaftStateMachine<TypeConfig> for Machine {
+    type SnapshotData = Spool;
     type SnapshotBuilder = Self;
 
-    async fn applied_state(&mut self) -> Result<(Option<EntryId>, Membership), StorageError> {
+    async fn applied_state(&mut self) -> io::Result<(Option<EntryId>, Membership)> {
         let manifest = self.manifest();
         Ok((manifest.applied, manifest.membership.clone()))
     }
 
-    async fn apply<I>(&mut self, entries: I) -> Result<Vec<Applied>, StorageError>
+    async fn apply<S>(&mut self, entries: S) -> io::Result<()>
     where
-        I: IntoIterator<Item = Entry> + OptionalSend,
-        I::IntoIter: OptionalSend,
+        S: Stream<Item = io::Result<EntryResponder<TypeConfig>>> + Unpin + OptionalSend,
     {
-        let entries: Vec<Entry> = entries.into_iter().collect();
-        let machine = self.clone();
-        let applied = daemon::blocking::spawn(move || machine.apply_entries(entries)).await;
-        let failed = |error: &dyn Display| {
-            self.core.failure.raise(error);
-            StorageIoError::write_state_machine(AnyError::error(error))
-        };
-        let applied = applied.map_err(|error| failed(&error))?;
-        Ok(applied.map_err(|error| failed(&error))?)
+        let (entries, responders): (Vec<_>, Vec<_>) = entries.try_collect().await?;
+        // No proposer is answered before all entries are on the disk.
+        let answers = self.change(|machine| machine.apply_entries(entries)).await?;
+        for (responder, answer) in responders.into_iter().zip(answers) {
+            if let Some(responder) = responder {
+                responder.send(answer);
+            }
+        }
+        Ok(())
     }
 
     async fn get_snapshot_builder(&mut self) -> Self {
         self.clone()
     }
 
-    async fn begin_receiving_snapshot(&mut self) -> Result<Box<Spool>, StorageError> {
-        Ok(Box::new(Spool::new(self.core.state_disk.dir())))
+    async fn install_snapshot(&mut self, meta: &SnapshotMeta, snapshot: Spool) -> io::Result<()> {
+        let meta = meta.clone();
+        self.change(move |machine| machine.install(&meta, snapshot)).await
     }
 
-    async fn install_snapshot(
-        &mut self,
-        meta: &SnapshotMeta,
-        snapshot: Box<Spool>,
-    ) -> Result<(), StorageError> {
-        let (machine, meta) = (self.clone(), meta.clone());
-        let installed = daemon::blocking::spawn(move || machine.install(&meta, *snapshot)).await;
-        let failed = |error: &dyn Display| {
-            self.core.failure.raise(error);
-            StorageIoError::write_snapshot(None, AnyError::error(error))
-        };
-        let installed = installed.map_err(|error| failed(&error))?;
-        Ok(installed.map_err(|error| failed(&error))?)
-    }
-
-    async fn get_current_snapshot(&mut self) -> Result<Option<Snapshot>, StorageError> {
+    async fn get_current_snapshot(&mut self) -> io::Result<Option<Snapshot>> {
         Ok(lock(&self.core.snapshot).as_ref().map(snapshots::without_rows))
     }
 }

@@ -1,17 +1,16 @@
-//! A peer as the target of Raft's RPCs, and the heartbeats that accompany a long transfer to it. openraft sends no
-//! heartbeats while entries or a snapshot are in flight, so the follower would start an election in the middle of the
-//! transfer.
+//! A peer as the target of Raft's RPCs, and the heartbeats that accompany a long transfer to it. These tell both ends
+//! that the transfer is alive, so that proposals go on waiting for it.
 
 use std::time::Duration;
 
 use futures::{StreamExt, stream::FuturesUnordered};
-use openraft::raft::AppendEntriesResponse;
+use openraft::async_runtime::WatchReceiver;
 use protocol::ids::CoordinatorId;
 use tokio::time::{Instant, MissedTickBehavior, interval_at};
 
 use super::{
     activity::Activity,
-    message::{Append, PeerRequest, PeerResponse, transfer_heartbeat},
+    message::{Append, Appended, PeerRequest, PeerResponse, transfer_heartbeat},
     peers::{AskError, Peers},
     types::{Metrics, Vote},
 };
@@ -22,6 +21,10 @@ pub(super) const TRANSFER_SILENCE: Duration = Duration::from_secs(10);
 /// The timeout of a heartbeat during a transfer, counted in heartbeat intervals. It therefore also limits how many
 /// heartbeats can be queued behind the transfer.
 const HEARTBEATS_WAITING_MAX: u32 = 10;
+
+/// A request without entries is abandoned after this many heartbeat intervals in which the link moved no data. The
+/// leader accepts proposals only while its heartbeats are answered, so a late answer must count.
+const SILENT_HEARTBEATS_MAX: u32 = 3;
 
 /// The peer that RPCs are sent to, and the means to reach it.
 #[derive(Debug, Clone)]
@@ -36,21 +39,24 @@ pub(super) struct Target {
 
 impl Target {
     /// Sends an `AppendEntries` request, and waits for the response as long as the link moves data.
-    pub(super) async fn append(&self, append: Append) -> Result<AppendEntriesResponse<u64>, AskError> {
-        let ask = PeerRequest::Append(append);
-        let answer = self
-            .peers
-            .transfer(self.id, &self.address, &ask, TRANSFER_SILENCE);
-        self.appended(answer.await?)
+    pub(super) async fn append(&self, append: Append) -> Result<Appended, AskError> {
+        self.append_until(append, TRANSFER_SILENCE).await
     }
 
-    /// Sends an `AppendEntries` request without entries, with a fixed timeout.
-    pub(super) async fn heartbeat(
-        &self,
-        append: Append,
-        within: Duration,
-    ) -> Result<AppendEntriesResponse<u64>, AskError> {
+    /// Like [`Self::append`], for one of openraft's own heartbeats. It notices a dead link sooner.
+    pub(super) async fn heartbeat(&self, append: Append) -> Result<Appended, AskError> {
+        self.append_until(append, self.heartbeat_every * SILENT_HEARTBEATS_MAX)
+            .await
+    }
+
+    async fn append_until(&self, append: Append, silence: Duration) -> Result<Appended, AskError> {
         let ask = PeerRequest::Append(append);
+        self.appended(self.peers.transfer(self.id, &self.address, &ask, silence).await?)
+    }
+
+    async fn send_transfer_heartbeat(&self, vote: Vote) -> Result<Appended, AskError> {
+        let ask = PeerRequest::Append(transfer_heartbeat(vote));
+        let within = self.heartbeat_every * HEARTBEATS_WAITING_MAX;
         self.appended(self.peers.ask(self.id, &self.address, &ask, within).await?)
     }
 
@@ -66,10 +72,10 @@ impl Target {
                 // A snapshot transfer may outlast this leadership. Heartbeats must stop then, or they would keep the
                 // follower from voting.
                 _ = ticks.tick() => if self.own(|metrics| metrics.vote) == Some(vote) {
-                    waiting.push(self.heartbeat(transfer_heartbeat(vote), every * HEARTBEATS_WAITING_MAX));
+                    waiting.push(self.send_transfer_heartbeat(vote));
                 },
                 Some(answer) = waiting.next() => match answer {
-                    Ok(AppendEntriesResponse::HigherVote(higher)) => return higher,
+                    Ok(Appended::HigherVote(higher)) => return higher,
                     Ok(_) => self.sending.record(),
                     Err(_) => {}
                 },
@@ -79,7 +85,7 @@ impl Target {
 
     /// Reads this coordinator's own Raft metrics; `None` before Raft runs.
     pub(super) fn own<T>(&self, read: impl FnOnce(&Metrics) -> T) -> Option<T> {
-        Some(read(&self.peers.own().metrics.get()?.borrow()))
+        Some(read(&self.peers.own().metrics.get()?.borrow_watched()))
     }
 
     /// Converts a failure or a response of the wrong kind into an error.
@@ -94,7 +100,7 @@ impl Target {
         }
     }
 
-    fn appended(&self, answer: PeerResponse) -> Result<AppendEntriesResponse<u64>, AskError> {
+    fn appended(&self, answer: PeerResponse) -> Result<Appended, AskError> {
         match answer {
             PeerResponse::Append(response) => Ok(response),
             other => Err(self.unexpected(other)),

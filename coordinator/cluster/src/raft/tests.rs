@@ -18,6 +18,7 @@ mod writer;
 use std::time::Duration;
 
 use cluster::{Cluster, PATIENCE, eventually};
+use openraft::async_runtime::WatchReceiver;
 use protocol::{
     ids::{CoordinatorId, Sequence},
     time::Instant,
@@ -105,7 +106,13 @@ async fn a_fresh_fourth_member_installs_a_snapshot_with_its_frames_after_the_log
         cluster.give(leader, node.frames(2, 40)).await;
     }
     eventually("the log is purged", || {
-        let metrics = cluster.centre(leader).inner.raft.metrics().borrow().clone();
+        let metrics = cluster
+            .centre(leader)
+            .inner
+            .raft
+            .metrics()
+            .borrow_watched()
+            .clone();
         metrics.purged.is_some_and(|purged| purged.index > 20)
     })
     .await;
@@ -252,13 +259,19 @@ async fn a_change_of_members_that_was_left_half_done_is_ended_by_the_leader() {
     let mut cluster = Cluster::of(3).await;
     let leader = cluster.leader().await;
     let raft = cluster.centre(leader).inner.raft.clone();
-    let other = THREE.into_iter().find(|id| *id != leader).unwrap();
-    // Dropped after its first half: the entry with the joint voters is on its way, the second is never proposed.
-    let removal = openraft::ChangeMembers::RemoveVoters([other].into());
+    let others = THREE.into_iter().filter(|id| *id != leader);
+    // Removing two voters takes two entries. The call is dropped after the first, so the second is never proposed.
+    let removal = openraft::ChangeMembers::RemoveVoters(others.collect());
     let half = raft.change_membership(removal, true);
     let _ = tokio::time::timeout(Duration::from_micros(200), half).await;
     let voters = |cluster: &Cluster| -> Vec<usize> {
-        let metrics = cluster.centre(leader).inner.raft.metrics().borrow().clone();
+        let metrics = cluster
+            .centre(leader)
+            .inner
+            .raft
+            .metrics()
+            .borrow_watched()
+            .clone();
         let membership = metrics.membership_config.membership();
         membership
             .get_joint_config()

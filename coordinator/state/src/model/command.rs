@@ -58,6 +58,13 @@ pub struct Stamped {
     pub command: Command,
 }
 
+/// Shows only the command's name, because its fields may hold secrets.
+impl fmt::Display for Stamped {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.command.spec().name)
+    }
+}
+
 /// A change to the state; each is one entry of the Raft log.
 #[numbered]
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -181,7 +181,7 @@ impl Archive {
         let last = catalogue
             .range((log, Sequence(0))..=(log, Sequence(u64::MAX)))
             .next_back();
-        last.map(|(_, entry)| entry.span.end).unwrap_or_default()
+        last.map_or_default(|(_, entry)| entry.span.end)
     }
 
     /// Returns the watermark up to which `log` is archived without a gap.

@@ -115,7 +115,7 @@ impl StateDisk {
     /// Returns the watermark at `sequence`, which must be 0, or the end of a stored run or of a catalogue entry.
     pub(super) fn watermark_at(&self, log: LogId, sequence: Sequence) -> Result<Watermark, StateDiskError> {
         if let Some(frames) = self.journalled_run(log, sequence)? {
-            return Ok(frames.last().map(Watermark::after).unwrap_or_default());
+            return Ok(frames.last().map_or_default(Watermark::after));
         }
         let span = self.archive.holding(log, sequence);
         if let Some(span) = span.filter(|span| span.end.sequence == sequence) {

@@ -263,7 +263,7 @@ fn a_start_reads_no_scores_unless_their_sums_are_old_or_damage_was_found() {
 
 #[test]
 fn a_view_keeps_its_moment_while_rows_are_added_changed_and_removed() {
-    use rand::{Rng, SeedableRng};
+    use rand::{RngExt, SeedableRng};
 
     let dir = tempfile::tempdir().unwrap();
     let (state_disk, mut manifest) = open(dir.path());

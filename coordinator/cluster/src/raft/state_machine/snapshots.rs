@@ -105,17 +105,13 @@ impl Machine {
 pub(super) fn without_rows(manifest: &Manifest) -> Snapshot {
     Snapshot {
         meta: meta(manifest),
-        snapshot: Box::new(Spool::without_rows(&manifest.checksum)),
+        snapshot: Spool::without_rows(&manifest.checksum),
     }
 }
 
 fn meta(manifest: &Manifest) -> SnapshotMeta {
-    let (term, index) = manifest
-        .applied
-        .map_or((0, 0), |entry| (entry.leader_id.term, entry.index));
     SnapshotMeta {
         last_log_id: manifest.applied,
         last_membership: manifest.membership.clone(),
-        snapshot_id: format!("{term}-{index}"),
     }
 }

@@ -15,6 +15,7 @@ use link::{
     CertificateAuthority, Connection, Endpoint, Guest, Guests, Identity, Limits, PeerName, PrivateKey,
     Validity,
 };
+use openraft::async_runtime::WatchReceiver;
 use protocol::{
     frame::Frame,
     hash::Hash,
@@ -469,7 +470,14 @@ impl Cluster {
     /// Waits until these have applied all that any of them has in its log. A command is answered before the others apply it.
     pub(super) async fn caught_up(&self, ids: &[u64]) {
         let applied = |id: &u64| Some(*self.centre(*id).applied().borrow());
-        let last = |id: &u64| self.centre(*id).inner.raft.metrics().borrow().last_log_index;
+        let last = |id: &u64| {
+            self.centre(*id)
+                .inner
+                .raft
+                .metrics()
+                .borrow_watched()
+                .last_log_index
+        };
         eventually("all applied the same", || {
             let last = ids.iter().filter_map(last).max();
             ids.iter().all(|id| applied(id) == last)

@@ -6,8 +6,8 @@ use std::{
 };
 
 use openraft::{
-    BasicNode, CommittedLeaderId, EntryPayload,
-    raft::{AppendEntriesRequest, AppendEntriesResponse, VoteRequest, VoteResponse},
+    BasicNode, EntryPayload,
+    raft::{AppendEntriesRequest, VoteResponse},
 };
 use protocol::{
     codec::golden::check_variants,
@@ -22,7 +22,9 @@ use store::disk::{Space, SpaceState};
 use crate::{
     clock::ClockReading,
     raft::{
-        message::{Change, Heartbeat, HeartbeatReply, PeerRequest, PeerResponse, SnapshotOffer},
+        message::{
+            Appended, Candidacy, Change, Heartbeat, HeartbeatReply, PeerRequest, PeerResponse, SnapshotOffer,
+        },
         types::{Entry, EntryId, Membership, SnapshotMeta, TypeConfig, Vote},
     },
     sessions::{NodeCheckup, NodeHealth, NodePreparation, NodeReasons, NodeSession},
@@ -43,7 +45,7 @@ fn vote() -> Vote {
 }
 
 fn id(index: u64) -> EntryId {
-    EntryId::new(CommittedLeaderId::new(6, 3), index)
+    crate::raft::types::entry_id(6, 3, index)
 }
 
 fn command() -> Command {
@@ -52,7 +54,7 @@ fn command() -> Command {
 
 fn members() -> openraft::Membership<u64, BasicNode> {
     let nodes = BTreeMap::from([(2_u64, BasicNode::new("a:1"))]);
-    openraft::Membership::new(vec![BTreeSet::from([2])], nodes)
+    openraft::Membership::new(vec![BTreeSet::from([2])], nodes).unwrap()
 }
 
 fn append() -> AppendEntriesRequest<TypeConfig> {
@@ -81,13 +83,19 @@ fn offer() -> SnapshotOffer {
     let meta = SnapshotMeta {
         last_log_id: Some(id(9)),
         last_membership: Membership::new(Some(id(8)), members()),
-        snapshot_id: "x".into(),
     };
     SnapshotOffer {
         vote: vote(),
         meta,
         bytes: 300,
     }
+}
+
+#[test]
+fn an_offer_is_read_with_the_id_that_released_versions_give_their_snapshots() {
+    let bytes = hex::decode("0702010106030901060308010102010203613a310178fb2c01").unwrap();
+    let read: SnapshotOffer = protocol::codec::decode(&bytes).unwrap();
+    assert_eq!(Printed(read), Printed(offer()));
 }
 
 fn heartbeat() -> Heartbeat {
@@ -171,14 +179,17 @@ fn every_question() {
     let table = [
         (
             "00 070201 01060309",
-            PeerRequest::Vote(VoteRequest::new(vote(), Some(id(9)))),
+            PeerRequest::Vote(Candidacy {
+                vote: vote(),
+                last: Some(id(9)),
+            }),
         ),
         (
             "01 070201 01060309 03 06030a00 06030b010e0178010450756e65 06030c02010102010203613a31 01060308",
             PeerRequest::Append(append()),
         ),
         (
-            "02 070201 01060309 01060308 010102010203613a31 0178 fb2c01",
+            "02 070201 01060309 01060308 010102010203613a31 00 fb2c01",
             PeerRequest::Snapshot(offer()),
         ),
         ("03 0178 010450756e65", propose),
@@ -251,17 +262,14 @@ fn every_answer() {
         elsewhere: Some("x".into()),
         copy: None,
     };
-    let partly = AppendEntriesResponse::PartialSuccess(Some(id(9)));
+    let partly = Appended::UpTo(Some(id(9)));
     let outcomes = vec![Ok(Outcome::Done), Err(Rejection::NotInitialised)];
     let table = [
         ("00 070201 00 01060309", PeerResponse::Vote(voted)),
-        ("01 00", PeerResponse::Append(AppendEntriesResponse::Success)),
+        ("01 00", PeerResponse::Append(Appended::All)),
         ("01 01 01060309", PeerResponse::Append(partly)),
-        ("01 02", PeerResponse::Append(AppendEntriesResponse::Conflict)),
-        (
-            "01 03 070201",
-            PeerResponse::Append(AppendEntriesResponse::HigherVote(vote())),
-        ),
+        ("01 02", PeerResponse::Append(Appended::Conflict)),
+        ("01 03 070201", PeerResponse::Append(Appended::HigherVote(vote()))),
         ("02", PeerResponse::Working),
         ("03 070201", PeerResponse::Snapshot(vote())),
         ("04 0000", PeerResponse::Proposed(Ok(Outcome::Done))),

@@ -72,7 +72,7 @@ async fn as_a_newcomer() {
     assert_eq!(cluster.join().await, 2);
     let centre = cluster.centre(1);
     let mut metrics = centre.inner.raft.metrics();
-    let votes = metrics.wait_for(|metrics| metrics.membership_config.voter_ids().count() == 2);
+    let votes = metrics.wait_until(|metrics| metrics.membership_config.voter_ids().count() == 2);
     votes.await.map(drop).unwrap();
     let has_paper = cluster.centre(2).read(|state| state.paper(PAPER).is_some());
     assert!(

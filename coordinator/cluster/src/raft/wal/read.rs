@@ -51,6 +51,11 @@ impl Wal {
     }
 
     /// Returns the last entry or, if the log has none left, the last purged entry.
+    pub(in crate::raft) fn first_after(&self, entry: Option<EntryId>) -> Option<EntryId> {
+        let mut later = self.places.range(entry.map_or(0, |entry| entry.index + 1)..);
+        later.next().map(|(_, place)| place.id)
+    }
+
     pub(in crate::raft) fn last(&self) -> Option<EntryId> {
         self.places
             .last_key_value()

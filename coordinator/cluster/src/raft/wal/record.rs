@@ -150,7 +150,7 @@ mod tests {
     #[test]
     fn marks_are_kept_as_they_were_released() {
         let vote = Vote::new_committed(7, 2);
-        let id = |index| EntryId::new(openraft::CommittedLeaderId::new(6, 3), index);
+        let id = |index| crate::raft::types::entry_id(6, 3, index);
         let metadata = Metadata {
             vote: Some(vote),
             purged: Some(id(8)),

@@ -2,13 +2,13 @@
 
 use std::fs;
 
-use openraft::{CommittedLeaderId, entry::RaftEntry as _};
+use openraft::entry::RaftEntry as _;
 
 use super::*;
 use crate::raft::types::{Entry, Vote};
 
 fn id(term: u64, index: u64) -> EntryId {
-    EntryId::new(CommittedLeaderId::new(term, 1), index)
+    crate::raft::types::entry_id(term, 1, index)
 }
 
 fn entries(term: u64, indexes: std::ops::RangeInclusive<u64>) -> Vec<Entry> {

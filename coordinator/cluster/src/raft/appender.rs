@@ -1,7 +1,7 @@
 //! Replicates log entries to one follower, over a line of any speed. openraft offers batches of a fixed size. This sends
 //! only what the follower lacks, and only as much as the line carries in a few seconds.
 
-use std::time::Duration;
+use std::{sync::atomic::Ordering, time::Duration};
 
 use tokio::time::Instant;
 
@@ -36,6 +36,11 @@ impl Appender {
     /// Replicates a prefix of the entries, at least one. A success is always [`Appended::UpTo`].
     pub(super) async fn append(&mut self, append: Append) -> Result<Appended, AskError> {
         let (target, vote) = (self.target.clone(), append.vote);
+        let sendable_from = target.peers.own().sendable_from.load(Ordering::Relaxed);
+        if append.prev_log_id.map_or(0, |entry| entry.index + 1) < sendable_from {
+            let why = "it lacks entries that are being purged, and needs a snapshot".to_owned();
+            return Err(AskError::Unanswered { id: target.id, why });
+        }
         let appended = tokio::select! {
             appended = self.deliver(append) => appended?,
             higher = target.send_transfer_heartbeats(vote) => Appended::HigherVote(higher),

@@ -1,6 +1,9 @@
-//! What this coordinator reports about itself in each peer heartbeat.
+//! What the links to the peers know about this coordinator, and report in each peer heartbeat.
 
-use std::{fmt, sync::OnceLock};
+use std::{
+    fmt,
+    sync::{OnceLock, atomic::AtomicU64},
+};
 
 use openraft::async_runtime::WatchReceiver;
 use store::disk::Disk;
@@ -20,6 +23,8 @@ pub(super) struct LocalMember {
     pub(super) applied_before: Option<EntryId>,
     /// Raft's metrics, set as soon as Raft runs. Until then there is no heartbeat.
     pub(super) metrics: OnceLock<MetricsWatch>,
+    /// The lowest index that Raft was not asked to purge. Earlier entries are not sent any more.
+    pub(super) sendable_from: AtomicU64,
 }
 
 impl fmt::Debug for LocalMember {

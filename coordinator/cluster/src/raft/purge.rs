@@ -68,8 +68,18 @@ impl Centre {
                 );
             }
         }
-        // This fails only when Raft has shut down, which the caller detects itself.
-        let _ = inner.raft.trigger().purge_log(upto).await;
+        self.purge_through(upto).await;
+    }
+
+    /// Purges the entries up to `upto`, which a snapshot must cover. openraft postpones that for as long as it streams
+    /// those entries to a slow follower, so the log would grow without a bound. Ending that stream lets it go on.
+    pub(super) async fn purge_through(&self, upto: u64) {
+        // This fails only when Raft has shut down, which the supervisor detects itself.
+        let _ = self.inner.raft.trigger().purge_log(upto).await;
+        self.inner
+            .own
+            .sendable_from
+            .fetch_max(upto + 1, Ordering::Relaxed);
     }
 
     fn log_readers(&self) -> Vec<Reader> {

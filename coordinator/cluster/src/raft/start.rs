@@ -210,6 +210,7 @@ async fn assemble(start: Start, opened: Opened, tasks: &Tasks) -> Result<Centre,
         disk: start.disk,
         applied_before: machine.last_applied(),
         metrics: OnceLock::new(),
+        sendable_from: 0.into(),
     });
     let peers = Peers::new(start.endpoint, own.clone(), others.clone(), tasks.clone());
     let sending = Activity::default();

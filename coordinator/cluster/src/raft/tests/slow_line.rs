@@ -152,7 +152,7 @@ async fn purge(cluster: &Cluster, leader: u64) {
     let last = centre.progress().last;
     centre.inner.raft.trigger().snapshot().await.unwrap();
     eventually("a snapshot is made", || centre.progress().snapshot >= last).await;
-    centre.inner.raft.trigger().purge_log(last).await.unwrap();
+    centre.purge_through(last).await;
     eventually("the log is purged", || centre.progress().purged >= last).await;
 }
 

@@ -25,6 +25,16 @@ const CONSTRUCT_STACK_BYTES: usize = 96 * 1024;
 /// Extra commands that Indian school books use.
 const MACROS: [(&str, &str); 2] = [("cosec", r"\operatorname{cosec}"), ("rupee", r"\text{₹}")];
 
+/// The commands that define others. Their expansion could nest deeper than [`CONSTRUCTS_MAX`], which counts the source.
+const DEFINERS: [&str; 6] = [
+    "def",
+    "gdef",
+    "let",
+    "newcommand",
+    "providecommand",
+    "renewcommand",
+];
+
 static CONVERTER: LazyLock<LatexToMathML> = LazyLock::new(|| {
     let macros = MACROS.map(|(name, meaning)| (name.to_owned(), meaning.to_owned()));
     LatexToMathML::new(MathCoreConfig::default(), macros.into()).unwrap_or_default()
@@ -39,6 +49,7 @@ pub fn to_mathml(source: &str) -> Result<String, FormulaError> {
         .replace(char::is_whitespace, " ")
         .replace("\\mbox", "\\text");
     check_line_breaks(&source)?;
+    check_definitions(&source)?;
     let math = xml::parse_with_entities(convert(&source)?.as_bytes(), crate::markup::entities::characters);
     let math = math.map_err(|error| match error.fault {
         xml::XmlFault::TooDeep(_) => FormulaError::TooLarge,
@@ -99,6 +110,15 @@ fn check_line_breaks(source: &str) -> Result<(), FormulaError> {
         return Err(FormulaError::Unsupported("a line break (`\\\\`)".to_owned()));
     }
     Ok(())
+}
+
+fn check_definitions(source: &str) -> Result<(), FormulaError> {
+    let commands = source.split('\\').skip(1);
+    let mut names = commands.filter_map(|rest| rest.split(|sign: char| !sign.is_ascii_alphabetic()).next());
+    match names.find(|name| DEFINERS.contains(name)) {
+        Some(name) => Err(FormulaError::Unsupported(format!(r#"a definition ("\{name}")"#))),
+        None => Ok(()),
+    }
 }
 
 fn without_css(mut element: Element) -> Result<Element, FormulaError> {

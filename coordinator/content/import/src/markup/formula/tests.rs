@@ -86,6 +86,22 @@ fn tex_is_typeset_and_prices_stay() {
     assert!(!format!("{blank:?}").contains("42"));
 }
 
+/// A question is recognised in other papers by its plain text, whatever its spaces. So that must stay as 0.8.0 wrote it.
+#[test]
+fn functions_keep_their_plain_text() {
+    for (written, plain) in [
+        (r"$2\sin^2\theta$", "2sin^2θ"),
+        (r"$\log_2 8$", "log_28"),
+        (r"$\lim_{x\to0}f(x)$", "lim_(x→0)f(x)"),
+        (r"$\frac{\cos x}{2}$", "(cosx)/2"),
+    ] {
+        assert_eq!(
+            in_table(written).expect(written).stem["en"].replace(' ', ""),
+            plain
+        );
+    }
+}
+
 #[test]
 fn tex_that_would_lose_its_meaning_is_refused_by_name() {
     for (written, named) in [
@@ -93,6 +109,8 @@ fn tex_that_would_lose_its_meaning_is_refused_by_name() {
         (r"$\ce{H2O}$", r#""\ce""#),
         (r"$\def\a{\a\a}\a$", r#""\def""#),
         (r"$\newcommand{\a}{\a\a}\a$", r#""\newcommand""#),
+        (r"$\gdef\a#1{{{{{#1}}}}}\a{\a{\a x}}$", r#""\gdef""#),
+        (r"$\let\a\sqrt\a2$", r#""\let""#),
         (r"$\color{white}x$", "`color`"),
         (r"$1\\2$", "a line break"),
         (r"$\begin{array}{r}1\\\hline 2\end{array}$", "lines in an array"),

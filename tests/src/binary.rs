@@ -37,13 +37,11 @@ pub fn pariksha_cards() -> &'static PathBuf {
 /// Builds a program of the package that the manifest belongs to, and gives its path.
 fn built(program: &str, manifest: &str) -> PathBuf {
     let test = std::env::current_exe().expect("a test has a path");
-    let folder = test.parent().expect("a program lies in a folder");
-    // Tests lie in target/<profile>/deps, programs (the swarm) in target/<profile>.
-    let profile = if folder.ends_with("deps") {
-        folder.parent().expect("deps lies in target/<profile>")
-    } else {
-        folder
-    };
+    // Tests lie some levels below target/<profile>, and programs such as the swarm in it. Cargo keeps its lock there.
+    let profile = test
+        .ancestors()
+        .find(|folder| folder.join(".cargo-build-lock").exists())
+        .expect("the test lies in a folder of cargo's");
     let mut build = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
     build.args(["build", "--quiet", "--manifest-path", manifest, "--bin", program]);
     build

@@ -98,9 +98,10 @@ impl Office {
 
 /// A working name server: `big.example` has 100 addresses, `none.example` does not exist.
 fn working(message: &[u8]) -> Option<Vec<u8>> {
-    let Ok(query) = Packet::parse(message) else {
+    let query = Packet::parse(message).ok()?;
+    if query.questions[0].qtype != TYPE::A.into() {
         return with_code(message, 0);
-    };
+    }
     let name = query.questions[0].qname.clone();
     let count = match name.to_string().as_str() {
         "none.example" => return with_code(message, 3),

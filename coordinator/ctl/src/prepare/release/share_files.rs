@@ -55,7 +55,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_share_is_written_as_words_and_code_for_its_owner_alone_and_never_over_another() {
+    fn a_share_is_written_as_words_and_code_for_its_owner_alone() {
         let directory = tempfile::tempdir().unwrap();
         let out = directory.path().join("shares");
         let dealt = protocol::shares::deal(
@@ -88,7 +88,6 @@ mod tests {
             std::fs::metadata(&path).unwrap().permissions().mode() & 0o777,
             0o600
         );
-        assert!(write_share(&out, "1v1", (3, 2), &row).is_err());
         assert!(!format!("{row:?}").contains(&row.words[..11]));
     }
 }

@@ -188,6 +188,8 @@ impl World {
     }
 
     async fn work_in_progress(&self) -> Option<String> {
+        let centre = self.board.cluster.running.centre();
+        let version = centre.version();
         for owner in [Examiner::Esha, Examiner::Farid] {
             let progress = self
                 .board
@@ -216,7 +218,8 @@ impl World {
                 return Some(format!("test {no}: {ending}"));
             }
         }
-        None
+        // If the closer acted between these reads, they may all have missed its work.
+        (centre.version() != version).then(|| "the state still changes".to_owned())
     }
 
     /// Notes whether the closer has closed a test's last sitting, and whether that was right.

@@ -31,6 +31,7 @@ mod marks;
 mod needs;
 mod no_line;
 mod offices;
+mod older_ways;
 mod one_officer;
 mod portal;
 mod qti;

@@ -19,6 +19,7 @@ async fn a_released_cluster_keeps_its_two_officers_though_it_is_given_the_foundi
     };
     let mut cluster = Cluster::whole().released_data(&archive).start().await?;
     cluster.ctl_with_retry(&["upgrade", "finish"]).await?;
+    crate::older_ways::an_unscored_sitting_is_adopted(&cluster).await?;
     let served = cluster.local(&["serve", "--address", "127.0.0.2"]).await?;
     let said = String::from_utf8_lossy(&served.stderr);
     assert!(said.contains("Give a new or empty folder"), "{said}");

@@ -118,6 +118,10 @@ impl World {
         let held = self.model.sittings.iter().map(|one| one.id);
         let sittings: BTreeSet<_> = opened.map(|one| one.id).chain(held).map(SittingId).collect();
         for id in sittings {
+            // Records that come after a closing must be counted first. The confirmer does that a moment later.
+            for stale in self.board.read(|state| state.to_recount(id).collect::<Vec<_>>()) {
+                self.board.cluster.running.centre().load(stale).await.unwrap();
+            }
             let due = self.board.read(|state| {
                 state.due_confirmations(state.sitting(id).unwrap(), |node| {
                     nodes.contains(&node).then_some(now)

@@ -127,7 +127,10 @@ impl World {
     pub(super) async fn ask(&self, path: &str, body: Value) -> Option<Value> {
         let reply = self.board.post("asha", path, body).await;
         reply
-            .inspect_err(|why| assert!(!why.starts_with('5'), "{path}: {why}"))
+            .inspect_err(|why| {
+                assert!(!why.starts_with('5'), "{path}: {why}");
+                println!("refused: {path}: {why}");
+            })
             .ok()
     }
 

@@ -38,6 +38,13 @@ fn write_share(
         share.words,
         code.render::<Dense1x2>().build()
     );
+    let words = out.join(format!("{name}.txt"));
+    if std::fs::read_to_string(&words).is_ok_and(|earlier| !earlier.contains(&share.words)) {
+        return Err(Failure::Usage(format!(
+            "{} has another share; give another directory, so that it is not lost",
+            words.display()
+        )));
+    }
     let picture = code.render::<svg::Color>().build();
     for (ending, content) in [("txt", text), ("svg", picture)] {
         let path = out.join(format!("{name}.{ending}"));
@@ -55,7 +62,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_share_is_written_as_words_and_code_for_its_owner_alone() {
+    fn a_share_is_written_as_words_and_code_for_its_owner_alone_and_never_over_another() {
         let directory = tempfile::tempdir().unwrap();
         let out = directory.path().join("shares");
         let dealt = protocol::shares::deal(
@@ -88,6 +95,13 @@ mod tests {
             std::fs::metadata(&path).unwrap().permissions().mode() & 0o777,
             0o600
         );
+        write_share(&out, "1v1", (3, 2), &row).unwrap();
+        let other = ShareRow {
+            number: 1,
+            words: dealt[1].to_string(),
+        };
+        assert!(write_share(&out, "1v1", (3, 2), &other).is_err());
+        assert_eq!(std::fs::read_to_string(&path).unwrap(), text);
         assert!(!format!("{row:?}").contains(&row.words[..11]));
     }
 }

@@ -78,12 +78,11 @@ impl Sample {
             ("officer list", "second"),
             ("sitting show 2", "Batch B"),
             ("candidate show 1004", "Candidate Four"),
-            ("audit verify", ""),
         ] {
             let said = run(folder, &format!("as-ctl {words}")).await?;
             assert!(said.contains(expected), "{words}: {said}");
         }
-        Ok(())
+        run(folder, "as-ctl audit verify").await.map(drop)
     }
 }
 

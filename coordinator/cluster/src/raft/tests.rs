@@ -18,6 +18,7 @@ mod writer;
 use std::time::Duration;
 
 use cluster::{Cluster, PATIENCE, eventually};
+use futures::FutureExt;
 use openraft::async_runtime::WatchReceiver;
 use protocol::{
     ids::{CoordinatorId, Sequence},
@@ -106,14 +107,7 @@ async fn a_fresh_fourth_member_installs_a_snapshot_with_its_frames_after_the_log
         cluster.give(leader, node.frames(2, 40)).await;
     }
     eventually("the log is purged", || {
-        let metrics = cluster
-            .centre(leader)
-            .inner
-            .raft
-            .metrics()
-            .borrow_watched()
-            .clone();
-        metrics.purged.is_some_and(|purged| purged.index > 20)
+        cluster.centre(leader).progress().purged > 20
     })
     .await;
     let fourth = cluster.join().await;
@@ -258,32 +252,17 @@ async fn a_coordinator_that_is_not_registered_is_not_admitted() {
 async fn a_change_of_members_that_was_left_half_done_is_ended_by_the_leader() {
     let mut cluster = Cluster::of(3).await;
     let leader = cluster.leader().await;
+    // Raft refuses a change until the last one is committed, which a later command proves.
+    cluster.register_node("pune-1").await;
     let raft = cluster.centre(leader).inner.raft.clone();
     let others = THREE.into_iter().filter(|id| *id != leader);
     // Removing two voters takes two entries. The call is dropped after the first, so the second is never proposed.
     let removal = openraft::ChangeMembers::RemoveVoters(others.collect());
-    let half = raft.change_membership(removal, true);
-    let _ = tokio::time::timeout(Duration::from_micros(200), half).await;
-    let voters = |cluster: &Cluster| -> Vec<usize> {
-        let metrics = cluster
-            .centre(leader)
-            .inner
-            .raft
-            .metrics()
-            .borrow_watched()
-            .clone();
+    assert!(raft.change_membership(removal, true).now_or_never().is_none());
+    eventually("the leader is the only member", || {
+        let metrics = raft.metrics().borrow_watched().clone();
         let membership = metrics.membership_config.membership();
-        membership
-            .get_joint_config()
-            .iter()
-            .map(std::collections::BTreeSet::len)
-            .collect()
-    };
-    eventually("one set of voters is left", || voters(&cluster).len() == 1).await;
-    // Where nothing was begun in time, all are there.
-    let expected = voters(&cluster)[0];
-    eventually("who was taken out is no member any more", || {
-        cluster.centre(leader).members().len() == expected
+        membership.get_joint_config().len() == 1 && membership.nodes().count() == 1
     })
     .await;
     cluster.stop_all().await;

@@ -86,7 +86,7 @@ fn tex_is_typeset_and_prices_stay() {
     assert!(!format!("{blank:?}").contains("42"));
 }
 
-/// A question is recognised in other papers by its plain text, whatever its spaces. So that must stay as 0.8.0 wrote it.
+/// A question is recognised in other papers by its plain text, whatever its spaces. So the converter's markup must not change that.
 #[test]
 fn functions_keep_their_plain_text() {
     for (written, plain) in [

@@ -7,7 +7,7 @@ mod marks;
 mod property;
 mod sitting;
 mod size;
-mod warnings;
+mod review;
 
 use std::collections::BTreeMap;
 

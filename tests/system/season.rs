@@ -18,9 +18,9 @@ use tests::{
     oracle,
 };
 
-mod rosters;
+mod lists;
 
-use rosters::{is_registered_as, whatever_is_imported};
+use lists::{is_registered_as, whatever_is_imported};
 
 const MINUTE_MS: i64 = 60_000;
 /// Rosters that are imported at random.

@@ -13,15 +13,12 @@ mod zones;
 use std::{collections::BTreeMap, process::Stdio};
 
 use anyhow::Context;
-use protocol::{
-    ids::{ItemNo, SittingId},
-    response::Response,
-};
+use protocol::{ids::ItemNo, response::Response};
 use serde_json::Value;
 use tests::{
     binary::workspace,
     cluster::Cluster,
-    crowd::{self, SignIn, by_batch::Plan},
+    crowd::{self, SignIn},
     exam::Exam,
     oracle,
 };
@@ -33,28 +30,21 @@ async fn browser_sits_the_exam_and_the_score_is_right() -> anyhow::Result<()> {
     }
     let cluster = Cluster::builder().districts(&["pune", "nagpur"]).start().await?;
     let exam = Exam::made(9);
-    let sign_ins = crowd::by_batch::enrol(&cluster, 2).await?;
-    order::nothing_is_shuffled(&cluster, &sign_ins).await?;
-    let paper = crowd::import_paper(&cluster, "paper.csv", &exam.csv).await?;
-    let plan = Plan {
-        districts: "nagpur",
-        ..Plan::default()
-    };
-    let sitting = plan.open(&cluster, &paper).await?;
-    let sign_in = sign_ins
-        .iter()
-        .find(|one| one.district == "nagpur")
-        .context("Nagpur has a candidate")?;
-    order::until_startable(&cluster, sign_in, sitting).await?;
+    order::nothing_is_shuffled(&cluster).await?;
+    let applicant = "number,name,district\n300001,Asha Patil,nagpur\n";
+    let sign_ins = crowd::register(&cluster, crowd::EXAM, applicant).await?;
+    let sitting = crowd::open_sitting(&cluster, &exam, "60m").await?;
+    crowd::wait_until_startable(&cluster, &sign_ins, sitting).await?;
+    let sign_in = &sign_ins[0];
 
     let responses = click_through(&cluster, sign_in).await?;
     assert!(responses.len() >= 5, "the browser answered only {responses:?}");
     oracle::all_is_delivered(&cluster).await?;
-    let published = published_row(&cluster, sitting, sign_in).await?;
-    let right = exam.score(&responses);
+    oracle::close(&cluster, sitting).await?;
+    let (totals, right) = (oracle::totals(&cluster, sitting).await?, exam.score(&responses));
     assert!(
-        published.split(',').any(|field| field.parse() == Ok(right)),
-        "{published} has not {right}"
+        matches!(&totals[..], [(_, total)] if total.parse() == Ok(right)),
+        "{totals:?} has not {right}"
     );
     println!(
         "the browser answered {} items and scored {right}, as computed from what it clicked",
@@ -104,14 +94,6 @@ pub(crate) fn responses(told: &Value) -> anyhow::Result<BTreeMap<ItemNo, Respons
     given
         .map(|(item, response)| Ok((item.parse()?, serde_json::from_value(response.clone())?)))
         .collect()
-}
-
-async fn published_row(cluster: &Cluster, sitting: SittingId, sign_in: &SignIn) -> anyhow::Result<String> {
-    let published = std::fs::read_to_string(oracle::published(cluster, sitting).await?)?;
-    let number = sign_in.candidate.to_string();
-    let row = published.lines().find(|line| line.starts_with(&number));
-    row.map(str::to_owned)
-        .with_context(|| format!("no row of {number} in:\n{published}"))
 }
 
 /// Whether there is a browser; where it must be there, it is a failure that it is not.

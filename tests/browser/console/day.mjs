@@ -1,61 +1,55 @@
-// A whole exam from the console, beside the sample. Commands only play the districts, and check what the console said.
+// A whole exam from the console, beside a second one. Commands only plan that one, play the districts, and check what the console said.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { withDevices } from "../drivers/page.mjs";
 import { Desk, MARKUP, findings } from "./desk.mjs";
-import { PASSWORD, addToSample, eachRoleTriesWhatItMayNot, invite } from "./people.mjs";
+import { PASSWORD, addByCommand, eachRoleTriesWhatItMayNot, giveCode, invite, officersWithSessions } from "./people.mjs";
 import { aPaperIsSettled, signingOutForgetsDecisions } from "./settle.mjs";
-import { Candidate, DISTRICTS, LINKS, atNode, ctl, eventually, file, inIndia, local, nodeOf, path, workbook } from "./system.mjs";
+import { Candidate, DISTRICTS, atNode, ctl, eventually, file, inIndia, linkOf, local, nodeOf, path, workbook } from "./system.mjs";
 
 const TITLE = `TET ${MARKUP}`;
-/** The sample has four papers and four sittings. */
-const [PAPER, SITTING] = ["7v1", 7];
+/** They follow those of `theSecondExam`. */
+const [PAPER, SITTING] = ["4v1", 3];
 const DARK = ["Pune", "Nagpur"];
 const FAULTS = [
   "choice,1,Z,?,yes,no", "choice,1,,?,yes,no", "choice,many,A,?,yes,no", "riddle,1,A,?,yes,no", "choice,1,A,,yes,no",
   "choice,1,A,?,yes,", "number,1,seven,?,,", "choice,-1,A,?,yes,no", "choice,1,C,?,yes,no", "order,1,A;A,?,yes,no",
 ];
 
-async function ofSitting(desk, link, ...links) {
-  await desk.go("Batches");
-  await desk.follow(link, `#sitting-${SITTING}`);
-  for (const next of links) await desk.follow(next, "#page");
+/** Its sitting is tomorrow, and has a reserve. The third paper is left for a resit. */
+async function theSecondExam() {
+  const rows = DISTRICTS.map((district, n) => `${n + 1}00001,Om Ranekar,${district},Model College,Hall 1,A1`);
+  await ctl("exam", "create", "second", "--title", "Second TET");
+  await ctl("candidate", "import", file("second.csv", ["number,name,district,venue,hall,seat", ...rows]), "--exam", "second", "--codes", path("second-codes.csv"));
+  for (const title of ["Second", "Reserve", "Resit"]) {
+    await ctl("paper", "import", file("second-paper.csv", ["key,stem,a,b", `A,${title} 1?,yes,no`, `A,${title} 2?,yes,no`]), "--title", title);
+  }
+  const times = ["--opens", "+24h", "--closes", "+2h", "--duration", "60m"];
+  await ctl("sitting", "create", "--exam", "second", "--paper", "1v1", "--reserve", "2v1", "--title", "Morning", ...times);
 }
 
-async function theSample(officer) {
-  for (const text of ["Sample sitting", "All have handed in", "Not released yet"]) await officer.sees(text);
-  await officer.look("today");
-  await officer.go("Batches");
-  await officer.look("batches");
-  await officer.follow("Results", "tr:has-text('Essay sitting')");
-  await officer.isUnder("Batches", "Essay sitting");
-  await officer.follow("Marks and questions");
-  await officer.sees("capital of Maharashtra", "tr[data-state=look]");
-  await officer.look("analysis");
-}
-
-/** Gives the file of access codes. Ten candidates sit, and 600 others make the import take two steps. */
-async function theRoster(officer) {
-  const rows = Array.from({ length: 610 }, (_, n) => `${900_000 + n},Asha ${n} ${MARKUP},${DISTRICTS[n % 5]},${n < 10 ? "tet" : "other"}`);
-  await officer.go("Batches", "Import a roster…");
-  await officer.fill({ Roster: file("bad-roster.csv", ["number,name,district,batch", rows[0], `900001,Om,${MARKUP},tet`]) });
+/** Gives the file of access codes. Ten candidates sit, and 600 for the second exam make the import take two steps. */
+async function theApplicants(officer) {
+  const rows = Array.from({ length: 610 }, (_, n) => `${900_000 + n},Asha ${n} ${MARKUP},${DISTRICTS[n % 5]},${n < 10 ? "tet" : "second"}`);
+  await officer.go("Exams", TITLE, "Import applications…");
+  await officer.fill({ "Second TET": true, "List of applicants": file("faulty-list.csv", ["number,name,district,exam", rows[0], `${MARKUP},Om,Pune,tet`]) });
   await officer.press("Check the file");
   await officer.sees("1 thing to mend");
   assert.deepEqual(await officer.page.locator("tbody th").allInnerTexts(), ["3"]);
-  await officer.look("roster-errors");
-  await officer.fill({ Roster: file("roster.csv", ["Registration No.,Name of Teacher,District,Gat", ...rows]) });
+  await officer.look("applicants-errors");
+  await officer.fill({ "List of applicants": file("applicants.csv", ["Candidate No,Name of Teacher,District,Gat", ...rows]) });
   await officer.press("Check the file");
   await officer.sees("What are these columns?");
-  await officer.fill({ Gat: "batch" });
-  await officer.look("roster-columns");
+  await officer.fill({ Gat: "exam" });
+  await officer.look("applicants-columns");
   await officer.press("Check with these columns");
+  await officer.press("Next: make 610 access codes");
   const codes = await officer.download("Download the access codes");
-  await officer.look("roster");
   await officer.fill({ "I have saved": true });
   await officer.follow("Import 610 candidates");
-  await officer.sees("610 candidates are imported");
+  assert.deepEqual([(await ctl("exam", "show", "tet")).registered, (await ctl("exam", "show", "second")).registered], [10, 605]);
   return codes;
 }
 
@@ -96,25 +90,27 @@ async function thePaper([first, second]) {
   const [preview] = await Promise.all([first.page.waitForEvent("popup"), first.press("See it as candidates will")]);
   await preview.getByText("Is 9 < 10?").waitFor();
   await preview.close();
-  assert.equal((await ctl("paper", "list")).length, 6, "the preview comes before the seal");
+  assert.equal((await ctl("paper", "list")).length, 3, "the preview comes before the seal");
   await first.look("paper-checked");
   await first.follow("Seal the paper");
   await first.press("Release it now…");
   await first.sees("no coming sitting needs paper", ".result");
   await first.look("paper");
   await first.follow("Ask to release it now");
-  assert.equal((await ctl("paper", "list"))[6].released, false);
+  assert.equal((await ctl("paper", "list"))[3].released, false);
   await second.approve(PAPER);
   await first.sees("The paper is released");
 }
 
 /** Gives the close. It opened a quarter of an hour ago, so a district where nobody begins is a problem at once. */
 async function theSitting(officer) {
-  await officer.go("Today", "All sittings");
+  await officer.go("Today");
+  await officer.look("today");
+  await officer.follow("All sittings", "#page");
   await officer.look("sittings");
-  await officer.go("Batches", "Plan a sitting…");
+  await officer.go("Exams", TITLE, "Plan a sitting…");
   await officer.look("plan");
-  await officer.fill({ Title: TITLE, Paper: PAPER, Minutes: 30, Who: "batch:tet" });
+  await officer.fill({ Title: TITLE, Paper: PAPER, Minutes: 30 });
   const closes = Math.ceil(Date.now() / 60_000 + 1.5) * 60_000;
   await officer.fill({ Opens: inIndia(Date.now() - 900_000), Ends: inIndia(closes) });
   await officer.press("Plan the sitting");
@@ -183,10 +179,43 @@ async function theyStartLate([first, second], rows) {
   await local("wan", "heal", "pune");
 }
 
+async function oneCandidate(officer) {
+  await officer.go("Candidates");
+  await officer.fill({ "Candidate number": "900003" });
+  await officer.follow("Find");
+  await officer.look("candidates");
+  await officer.follow("Asha 3");
+  await officer.sees("has answers to 11 questions");
+  await officer.press("Give a new code…");
+  await officer.press("Make a new code");
+  const code = await officer.page.locator(".secret").innerText();
+  await officer.press("Correct…");
+  await officer.fill({ Name: `Usha ${MARKUP}` });
+  await officer.press("Show what would change");
+  await officer.sees("Save the details");
+  await officer.look("candidate");
+  await officer.follow("Save the details");
+  await eventually(() => new Candidate(nodeOf("Nashik"), 900_003, code).signIn());
+}
+
+async function theClosing([first, second]) {
+  await first.page.goto(`/sittings/${SITTING}`);
+  await first.follow(/arrived/u, "#state");
+  await first.sees("To look into");
+  await first.look("arrived");
+  await first.follow(/^Next: close/u);
+  await giveCode(first);
+  await first.follow("Ask a second officer");
+  await second.follow("Decide…");
+  await giveCode(second);
+  await second.follow("Approve");
+  await first.sees("10 answer sheets are signed");
+}
+
 async function theMarking(markers) {
   const marks = [() => 4, (n) => (n === 9 ? 10 : 4), () => 7];
   for (const [index, marker] of markers.entries()) {
-    await ofSitting(marker, "Marking");
+    await marker.go("Exams", TITLE, /^Marking$/u);
     if (index === 2) await marker.look("marking");
     await marker.follow(index < 2 ? "Mark answers" : "Moderate 1");
     if (index === 2) await marker.sees("The markers gave 4 and 10");
@@ -209,13 +238,9 @@ async function theMarking(markers) {
 }
 
 async function theResults([first, second]) {
-  await ofSitting(first, "Results");
-  await first.sees("To look into");
-  await first.look("arrived");
-  await first.follow("Next: score");
-  await first.look("score");
-  await first.follow("Score the sitting");
-  await first.follow("Correct…");
+  await first.go("Exams", TITLE, /^Marking$/u, "Question analysis");
+  await first.look("analysis");
+  await first.follow("Correct…", "tr:has(b:text-is('1.'))");
   await first.fill({ "Right answer": "A" });
   await first.press("Show who gains and loses");
   await first.sees("5 gain, 5 lose");
@@ -223,42 +248,18 @@ async function theResults([first, second]) {
   await first.look("key");
   await first.follow("Ask a second officer");
   await second.approve("key", "request-key");
-  await ofSitting(second, "Results", "Merit list and files", "Score again", "Score the sitting");
-  await second.sees("Totals that changed: 10");
-  await second.follow("Merit list and files");
+  await second.go("Exams", TITLE, "Ranking");
   await second.sees(`Asha 9 ${MARKUP}`);
-  await second.look("merit");
-  const totals = (rows) => Object.fromEntries(rows.map(({ candidate, total }) => [candidate, Number(total)]));
-  const byCommand = totals(await ctl("result", "export", SITTING, "--format", "json"));
-  assert.deepEqual(Object.values(byCommand), [4, 5, 6, 7, 8, 10, 11, 12, 13, 17]);
-  for (const table of ["Results", "Merit list"]) assert.deepEqual(totals(workbook(await second.download("Excel", `[aria-label='${table}']`))), byCommand);
+  await second.look("ranking");
+  await second.follow(/^Result$/u, ".tabs");
+  await ctl("exam", "results", "tet", "--out", path("by-command.xlsx"));
+  for (const name of [path("by-command.xlsx"), await second.download("Excel")]) {
+    assert.deepEqual(workbook(name).map(({ total }) => Number(total)), [4, 5, 6, 7, 8, 10, 11, 12, 13, 17]);
+  }
 }
 
-async function oneCandidate([first, second], codes) {
-  await first.go("Batches", "Print admit cards…");
-  await first.fill({ Sitting: String(SITTING), "Files of access codes": codes, Language: "mr" });
-  await first.press("Show the cards");
-  await first.sees("Cards 1 to 10 of 10");
-  await first.look("cards");
-  assert.equal((await first.page.pdf({ format: "A4" })).toString("latin1").match(/\/Type \/Page\b/gu).length, 10);
-  await first.go("Candidates");
-  await first.fill({ "Candidate number": "900003" });
-  await first.follow("Find");
-  await first.look("candidates");
-  await first.follow("Asha 3");
-  await first.sees("has answers to 11 questions");
-  await first.press("Give a new code…");
-  await first.press("Make a new code");
-  const code = await first.page.locator(".secret").innerText();
-  await first.press("Correct…");
-  await first.fill({ Name: `Usha ${MARKUP}`, "Also in the results": true });
-  await first.look("candidate");
-  await first.follow("Save the details");
-  await eventually(() => new Candidate(nodeOf("Nashik"), 900_003, code).signIn());
-  await first.press("Remove…");
-  await first.fill({ Reason: MARKUP });
-  await first.follow("Take off the roster");
-  await first.follow("Put back on the roster");
+async function theResit([first, second], codes) {
+  await first.page.goto("/candidates/900003");
   await first.follow("Plan a resit…");
   await first.sees("6 candidates were hit by trouble");
   await first.fill({ 900004: true, Paper: "3v1", Opens: inIndia(Date.now() + 4e8), Ends: inIndia(Date.now() + 4.1e8), Reason: MARKUP });
@@ -268,26 +269,27 @@ async function oneCandidate([first, second], codes) {
   await first.follow("Ask a second officer");
   await second.approve("resit");
   await second.sees("(resit)");
-  await first.go("Batches", "Print admit cards…");
-  await first.fill({ Sitting: String(SITTING + 1), "Files of access codes": codes });
+  await first.go("Exams", TITLE, "Admit cards for");
+  await first.fill({ "Files of access codes": codes, Language: "mr" });
   await first.press("Show the cards");
   for (const text of ["Cards 1 to 1 of 1", /newer code than these files.\s*900003 Usha/u]) await first.sees(text);
+  await first.look("cards");
   await second.go("People", "Who did what");
   await second.sees("candidate 900003: name: changed");
   assert.doesNotMatch(await second.page.locator("main").innerText(), /Usha/u, "the audit log names candidates by number");
   await second.look("audit");
 }
 
-/** The other changes, to the sample's second sitting. */
+/** The other changes, to the second exam's sitting. */
 async function theOtherChanges([first, second]) {
   const changes = [
     [{ "Change times": true, "Some districts": true, Pune: true, "New opening": inIndia(Date.now() + 2e8), Reason: "Rain" }, "Rain"],
     [{ "More time": true, "Minutes more": 15, Reason: "Heat" }, "15 min more"],
     [{ "Send a notice": true, Question: 2, Text: MARKUP }, "Shown to 0"],
-    [{ "Another paper": true, "New paper": "4v1", Reason: "Leak" }, "Paper 4v1"],
+    [{ "Another paper": true, "New paper": "2v1", Reason: "Leak" }, "Paper 2v1"],
     [{ "Cancel the sitting": true, Reason: MARKUP }, `Cancelled: ${MARKUP}`],
   ];
-  await first.go("Batches", "Second sitting");
+  await first.go("Exams", "Second TET", "Morning");
   for (const [fields, shown] of changes) {
     await first.fill(fields);
     await first.press("Show what would change");
@@ -309,11 +311,16 @@ async function withoutALeader(device, second) {
   await viewer.look("no-leader");
 }
 
-test("the board runs an exam from the roster to the results", () => withDevices(async ({ device }) => {
-  const officers = [await Desk.open(device, LINKS[0]), await Desk.open(device, LINKS[1])];
-  await theSample(officers[0]);
-  const codes = await theRoster(officers[0]);
-  const rows = workbook(codes).slice(0, 10);
+test("the board runs an exam from the applicants to the results", () => withDevices(async ({ device }) => {
+  for (const name of DISTRICTS) await ctl("district", "rename", name.toLowerCase(), name);
+  await theSecondExam();
+  await ctl("exam", "create", "tet", "--title", TITLE);
+  const officers = await officersWithSessions(device);
+  // The second officer works at another coordinator, which the last step kills.
+  await officers[1].page.close();
+  officers[1].page = (await Desk.open(device, linkOf("secretary", 1))).page;
+  const codes = await theApplicants(officers[0]);
+  const rows = workbook(codes).slice(0, 10).map((row) => ({ ...row, district: DISTRICTS[row.number % 5] }));
   await thePaper(officers);
   const closes = await theSitting(officers[0]);
   await sit(rows.filter(({ district }) => !DARK.includes(district)));
@@ -321,14 +328,16 @@ test("the board runs an exam from the roster to the results", () => withDevices(
   // What needs no sitting fills the time until this one closes.
   await aPaperInWord(officers[0]);
   await aPaperIsSettled(officers[0]);
-  const markers = [await invite(device, officers, "marker", 1), await addToSample(device, `marker 2 ${MARKUP}`, "marker"), await invite(device, officers, "officer", 3)];
+  const markers = [await invite(device, officers, "marker", 1), await addByCommand(device, `marker 2 ${MARKUP}`, "marker"), await invite(device, officers, "officer", 3)];
   const refusals = await eachRoleTriesWhatItMayNot(device, { marker: markers[0], officer: markers[2] });
   await theOtherChanges(officers);
   await sleep(Math.max(0, closes - Date.now()));
   await theyStartLate(officers, rows.filter(({ district }) => DARK.includes(district)));
+  await oneCandidate(officers[0]);
+  await theClosing(officers);
   await theMarking(markers);
   await theResults(officers);
-  await oneCandidate(officers, codes);
+  await theResit(officers, codes);
   await signingOutForgetsDecisions(officers[0]);
   await withoutALeader(device, officers[1]);
   console.log(`${refusals} requests were refused and audited; axe looked at ${findings.size} pages`);

@@ -345,7 +345,7 @@ async function bothExamsWithoutALine(device, officer, who) {
   assert.deepEqual(data.sittings.map(({ attempt }) => attempt), [null, null]);
 }
 
-/** While Paper I runs, one officer alone can neither score it, nor plan its paper again, nor change a name unnoticed. */
+/** While Paper I runs, one officer alone can neither mark it, nor plan its paper again, nor change a name unnoticed. */
 async function beforeTheClosing([first, second], { candidate }) {
   await first.press("Correct…", "#in-tet-1");
   await first.fill({ Name: "Usha Patil" });
@@ -371,7 +371,7 @@ async function beforeTheClosing([first, second], { candidate }) {
   await first.fill({ "Why not": "A slip" });
   await first.follow("Reject the request");
 
-  await first.page.goto("/results/1/score");
+  await first.page.goto("/exams/tet-1/marking");
   await first.sees("The exam is not closed yet");
   await first.look("results-sealed");
   await first.follow("Back to the exam");

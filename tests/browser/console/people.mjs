@@ -1,9 +1,10 @@
 // Accounts that are made in the console, and what each role may not do.
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Desk, MARKUP } from "./desk.mjs";
-import { both, ctl, path } from "./system.mjs";
+import { PROGRAM, asOfficer, both, ctl, path } from "./system.mjs";
 import { CODE_MS, totp } from "./totp.mjs";
 
 export { totp };
@@ -33,7 +34,7 @@ const ALLOWED = [
   [/claim|bundle/u, "district officer engineer"],
   [/seen|districts|answers/u, "officer engineer"],
   [/machines\//u, "engineer"],
-  [/new|applications|venues\/|codes|roster|cards|slips|tolerance|Post \/papers/u, "officer"],
+  [/new|applications|venues\/|codes|cards|slips|tolerance|Post \/papers/u, "officer"],
   [/papers/u, "content officer"],
   [/marking/u, "marker officer"],
   [/^Post|^Upload|^Roster/u, "officer"],
@@ -48,12 +49,21 @@ const may = (role, request) => ALLOWED.find(([pattern]) => pattern.test(request)
 const codeStep = () => Math.floor(Date.now() / CODE_MS);
 
 /** Each code works once, and the next one is accepted early. */
-export async function giveCode(officer) {
+async function freshCode(officer) {
   while (codeStep() < officer.step) await sleep(250);
   const ahead = Math.max(0, officer.step + 1 - codeStep());
   const code = totp(officer.key, ahead);
   officer.step = codeStep() + ahead;
-  await officer.fill({ "The six digits": code });
+  return code;
+}
+
+export const giveCode = async (officer) => officer.fill({ "The six digits": await freshCode(officer) });
+
+const tokenFile = ({ name }) => path(`${name.toLowerCase()}.token`);
+
+/** The officers of `officersWithSessions` close an exam on the command line. */
+export async function closeExam(officers, exam) {
+  for (const officer of officers) await ctl("--token-file", tokenFile(officer), "exam", "close", exam, "--code", await freshCode(officer));
 }
 
 async function atActivation(device, name, invitation) {
@@ -97,16 +107,26 @@ export async function firstOfficers(device, activates = activate) {
   return desks;
 }
 
+/** The first officers, who also sign in on the command line. `asOfficer`, `both` and `linkOf` use those sessions. */
+export async function officersWithSessions(device) {
+  const officers = await firstOfficers(device);
+  for (const officer of officers) {
+    const input = `${PASSWORD}\n${await freshCode(officer)}\n`;
+    execFileSync(PROGRAM, ["ctl", "--token-file", tokenFile(officer), "login", officer.name], { input, stdio: "pipe" });
+  }
+  return officers;
+}
+
 /** The engineer adds somebody to a system that has no officers yet. */
 export async function addBeforeOfficers(device, name, role) {
   await ctl("account", "add", name, "--roles", role);
   return activate(device, name, (await ctl("account", "invitation", name)).code);
 }
 
-/** The sample's officers add somebody on the command line. */
-export async function addToSample(device, name, role) {
+/** The first officers add somebody on the command line. */
+export async function addByCommand(device, name, role) {
   await both("account", "add", name, "--roles", role, ...(role === "district" ? ["--districts", "Pune"] : []));
-  return activate(device, name, (await ctl("--token-file", path("controller.token"), "account", "invitation", name)).code);
+  return activate(device, name, (await asOfficer("account", "invitation", name)).code);
 }
 
 /** Two officers add a person, who activates the account. */
@@ -149,11 +169,11 @@ export async function invite(device, [first, second], role, number) {
 export async function eachRoleTriesWhatItMayNot(device, desks) {
   let refusals = 0;
   for (const role of ALL.split(" ")) {
-    const desk = desks[role] ?? await addToSample(device, role, role);
-    const sections = ["today", "exams", "batches", "candidates", "papers", "machines", "people"];
+    const desk = desks[role] ?? await addByCommand(device, role, role);
+    const sections = ["today", "exams", "candidates", "papers", "machines", "people"];
     const menu = await desk.page.locator("#bar nav a").allInnerTexts();
     assert.deepEqual(menu.map((name) => name.toLowerCase()), sections.filter((section) => may(role, `Get /${section}`)));
-    for (const page of [...sections, "sittings", "marking", "results", "objections", "portal"]) {
+    for (const page of [...sections, "sittings", "portal"]) {
       assert.equal((await desk.page.request.get(`/${page}`)).status(), may(role, `Get /${page}`) ? 200 : 403, `${role}: ${page}`);
     }
     if (role !== "metrics") await opensAnExam(desk, role);
@@ -175,7 +195,7 @@ export async function eachRoleTriesWhatItMayNot(device, desks) {
 
 /** The exam's page offers each role only what it may open. */
 async function opensAnExam(desk, role) {
-  await desk.go("Exams", /^Sample TET, Paper I$/u);
+  await desk.go("Exams", /^Second TET$/u);
   await desk.sees("Morning");
   for (const address of await desk.page.locator("#page a[href]").evaluateAll((links) => links.map(({ href }) => href))) {
     assert.equal((await desk.page.request.get(address)).status(), 200, `${role}: ${address}`);

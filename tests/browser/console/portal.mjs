@@ -269,9 +269,8 @@ async function theResult(officers) {
   await eventually(async () => assert.deepEqual((await examOf(4)).objections[0].answer, { text: HOSTILE, is_accepted: false }));
 }
 
-/** Their only exam is closed. The second is on the roster too. */
+/** Their only exam is closed. */
 async function aLostCard(officer) {
-  await ctl("roster", "import", file("roster.csv", ["number,name,district", "4,Ravi More,pune"]), "--codes", path("roster-codes.csv"));
   for (const number of [1, 4]) {
     await officer.page.goto(`/candidates/${number}`);
     await officer.press("Give a new code…");

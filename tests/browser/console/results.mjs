@@ -139,7 +139,7 @@ async function publish(officers, exam, stage, words = []) {
   return number;
 }
 
-/** Nobody has scored the sitting. Marathi's is typed, and Urdu's come as a file. */
+/** Marathi's is typed, and Urdu's come as a file. */
 async function theCorrections(officers, exam) {
   const [first, second] = officers;
   const also = 1 + (exam.paper.questions[11].key % 3);
@@ -302,13 +302,12 @@ async function theAuditor(officer, exam, number) {
   await local("ctl", "verify", await officer.download("Download their file", `#publication-${number}`), "--closing", closing);
 }
 
-/** The addresses of a sitting's own scores and merit list lead to the exam's pages. */
+/** The menu and the trail put a sitting's pages under its exam. */
 async function allIsUnderTheExam(officer, { name, title, sitting, spare }) {
   const { page } = officer;
   assert.deepEqual(await page.locator("#bar nav a").allInnerTexts(), ["Today", "Exams", "Candidates", "Papers", "Machines", "People"]);
-  for (const [step, part] of [["merit", "ranking"], ["files/merit", "ranking"], ["score", "marking"], ["analysis", "analysis"], ["key", "key"]]) {
-    await page.goto(`/results/${sitting}/${step}`);
-    assert.equal(new URL(page.url()).pathname, `/exams/${name}/${part}`);
+  for (const step of ["analysis", "key"]) {
+    await page.goto(`/exams/${name}/${step}?sitting=${sitting}`);
     await officer.isUnder("Exams", title);
   }
   await officer.follow(`paper ${spare.id}`, "#page");

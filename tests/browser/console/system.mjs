@@ -1,10 +1,10 @@
-// The local system around the console: its commands, its sample officers, and candidates who sit by the nodes' API.
+// The local system around the console: its commands, its officers, and candidates who sit by the nodes' API.
 //
 // PARIKSHA_PROGRAM, PARIKSHA_LOCAL_DATA   the program and the data of a running system
 // PARIKSHA_CONSOLE                        the console's address, if that system is `pariksha serve`
 import assert from "node:assert/strict";
 import { execFile, execFileSync } from "node:child_process";
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
@@ -22,6 +22,12 @@ const ADDRESSES = (process.env.PARIKSHA_CONSOLE ?? await local("console")).match
 /** They sign the sample's officers in. */
 export const LINKS = ADDRESSES.filter((address) => address.includes("#session="));
 export const CONSOLE = new URL(ADDRESSES[0]).origin;
+
+/** Signs in an officer of `officersWithSessions`, at the console of the coordinator with this index. */
+export function linkOf(officer, index = 0) {
+  const session = readFileSync(path(`${officer}.token`), "utf8");
+  return `http://localhost:${Number(new URL(CONSOLE).port) + index}/sign-in#session=${session}`;
+}
 
 /** The address of a sample district's node, by the ports of `deploy/local/system/src/demo/plan.rs`. */
 export const nodeOf = (district) => `http://127.0.0.1:${Number(new URL(CONSOLE).port) + 28 + DISTRICTS.indexOf(district)}`;
@@ -64,9 +70,11 @@ export async function eventually(attempt) {
   }
 }
 
+export const asOfficer = (...words) => ctl("--token-file", path("controller.token"), ...words);
+
 /** One officer asks on the command line, and the other approves. */
 export async function both(...words) {
-  const { request } = await ctl("--token-file", path("controller.token"), ...words);
+  const { request } = await asOfficer(...words);
   await ctl("--token-file", path("secretary.token"), "approval", "approve", request);
 }
 

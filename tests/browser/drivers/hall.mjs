@@ -55,9 +55,7 @@ export async function bringPhoto(node, candidate) {
 
 /** The office enters a candidate's needs; resolves once the node knows them. */
 export async function grant(node, candidate, needs) {
-  const roster = join(hall.data, `needs-${candidate}.csv`);
-  writeFileSync(roster, `number,needs\n${candidate},${needs.join(" and ")}\n`);
-  await run(hall.program, ["--data", hall.data, "ctl", "roster", "import", roster]);
+  await board("candidate", "correct", String(candidate), "--needs", needs.join());
   await eventually(`${node} learns the needs of ${candidate}`, async () => {
     const known = await (await fetch(`http://${hall.nodes[node].operator}/needs`)).json();
     return known.some((one) => one.candidate === candidate && needs.every((need) => one.needs.includes(need)));
@@ -112,6 +110,12 @@ export function fileWith(name, text) {
   const path = `${hall.told}.${name}`;
   if (text !== undefined) writeFileSync(path, text);
   return path;
+}
+
+/** Creates an exam, and registers the applicants of a list that has their access codes. */
+export async function register(exam, title, lines) {
+  await board("exam", "create", exam, "--title", title);
+  await board("candidate", "import", fileWith(`${exam}-applicants.csv`, lines.join("\n")), "--exam", exam);
 }
 
 /** From now on candidates reach a node by https, with the certificate that the centre made and no browser trusts; gives the address. */

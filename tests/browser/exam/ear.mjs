@@ -1,7 +1,7 @@
 // A candidate who cannot see sits a whole exam with Orca, by keys alone. She finds each control by what Orca says, and the test judges what
 // was spoken. The page is only asked when a screen has come. `tests/run ear` runs it. Plans its own exam. Settings: see drivers/hall.mjs.
 import { test } from "node:test";
-import { DISTRICT, NODE, addressOf, board, fileWith, killNode, startNode, tellOfNobody } from "../drivers/hall.mjs";
+import { DISTRICT, NODE, addressOf, board, fileWith, killNode, register, startNode, tellOfNobody } from "../drivers/hall.mjs";
 import { withOrca } from "../drivers/orca.mjs";
 import { eventually } from "../drivers/waiting.mjs";
 
@@ -15,12 +15,9 @@ A,Which gas do leaves give off by day?,Oxygen,Helium
 `;
 
 async function plansExam() {
-  // Nobody may have two exams at once, and the hall has a sample exam for everybody.
-  await board("sitting", "change", "1", "--cancel", "--reason", "Another paper");
-  const roster = `number,name,district,batch,access_code\n${WHO.candidate},Asha Patil,${DISTRICT},ear,${WHO.code}\n`;
-  await board("roster", "import", fileWith("ear-roster.csv", roster));
+  await register("ear", "Eligibility Test", ["number,name,district,access_code", `${WHO.candidate},Asha Patil,${DISTRICT},${WHO.code}`]);
   const { paper } = await board("paper", "import", fileWith("ear.csv", PAPER), "--title", "Science", "--keep-order", "all");
-  const plan = ["--opens", "now", "--closes", "+1h", "--duration", DURATION, "--districts", DISTRICT, "--batch", "ear"];
+  const plan = ["--opens", "now", "--closes", "+1h", "--duration", DURATION, "--districts", DISTRICT, "--exam", "ear"];
   await board("sitting", "create", "--paper", paper, "--title", "Science", ...plan);
   await board("paper", "release", paper);
   await eventually("the node offers the exam", async () => {

@@ -125,7 +125,7 @@ function foreign(known) {
   const isName = (element) => element.closest("option, [data-reference], [data-digest], [lang=en]") !== null;
   const found = [];
   const look = (element, text) => {
-    // Candidates of the sample roster are called after their places, and have a roll number.
+    // The sample's candidates are called after their places, and have a roll number.
     const named = text.replace(/\S+ of \S+|[A-Z]{3}-\d+/gu, " ");
     const words = known.reduce((rest, each) => rest.replaceAll(each, " "), named);
     const { lang } = element.closest("[lang]");

@@ -7,12 +7,13 @@ import { readFileSync, rmSync } from "node:fs";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Desk, MARKUP } from "../console/desk.mjs";
-import { Candidate, LINKS, atNode, avoidMidnight, both, ctl, eventually, local, path } from "../console/system.mjs";
+import { closeExam } from "../console/people.mjs";
+import { Candidate, asOfficer, atNode, avoidMidnight, both, ctl, eventually, linkOf, local, path } from "../console/system.mjs";
 import { FULL, inTurn } from "../drivers/full.mjs";
 import { WHOLE, withBrowser, withDevices } from "../drivers/page.mjs";
 import { Person } from "../drivers/person.mjs";
 import { learns } from "../drivers/waiting.mjs";
-import { CODE, NAMES, NODES, SHORT, SITTING, ask, beating, bothCopy, codeOf, filmCard, neighbour, prepare, seats } from "./district.mjs";
+import { CODE, LATER, NAMES, NODES, SHORT, SITTING, ask, beating, bothCopy, codeOf, filmCard, neighbour, prepare, seats } from "./district.mjs";
 import { Tablet, findings } from "./tablet.mjs";
 
 const { A1, A2, A6, B6, C1, C2, C5, D7, F3 } = seats;
@@ -108,13 +109,13 @@ async function preparesTheServers(tablet) {
   await tablet.choose("Choose the file…", path("mumbai.bundle"));
   await tablet.sees("The bundle is taken");
   await tablet.tap("Close", "Enter the words…");
-  for (const n of [1, 2]) await tablet.type(`Words of officer ${n}`, readFileSync(path(`shares/paper-7v1-share-${n}.txt`), "utf8").split("\n\n")[1]);
+  for (const n of [1, 2]) await tablet.type(`Words of officer ${n}`, readFileSync(path(`shares/paper-1v1-share-${n}.txt`), "utf8").split("\n\n")[1]);
   await tablet.look("shares");
   await tablet.tap("Release the paper");
   await tablet.sees("The paper is released");
   await both("sitting", "change", SITTING, "--more-time", "10m", "--districts", "mumbai", "--reason", "A misprint");
   await tablet.tap("Close", "Enter the code…");
-  await tablet.type("The 16 digits", (await ctl("--token-file", path("controller.token"), "sitting", "codes", SITTING))[0].code);
+  await tablet.type("The 16 digits", (await asOfficer("sitting", "codes", SITTING))[0].code);
   await tablet.tap("Follow the code");
   await tablet.sees("lasts 10 min longer");
   await tablet.tap("Close", /^Seats/u, "Tell the board: the hall is ready");
@@ -293,8 +294,8 @@ async function keepsOthersOut(_, device) {
   const aboutOurs = [[`candidate?${new URLSearchParams(key)}`], [`photos/${B6.candidate}`], [`photos/${B6.candidate}`, Buffer.from("ffd8ff", "hex")],
     ["record", { ...several, act: "absent" }], ["hand-in", key], ["spare-code", key], ["unlock", key], ["correct", { ...key, seat: "G1" }], ["reopen", { ...key, ...time }],
     ["extend", { ...several, ...time }], ["extend", { ...several, ...time, candidates: [] }], ["answers", day.file.buffer]];
-  const rest = [...["view", "entries/7", "day-end", "findings"].map((address) => [address]),
-    ...["ready/7", "telephone", "shares/7v1", "clock", "sign-out", "scan", "bundle", "export"].map((address) => [address, {}])];
+  const rest = [...["view", `entries/${SITTING}`, "day-end", "findings"].map((address) => [address]),
+    ...[`ready/${SITTING}`, "telephone", "shares/1v1", "clock", "sign-out", "scan", "bundle", "export"].map((address) => [address, {}])];
   const forged = `${day.token.split(".")[0]}.${other.split(".")[1]}`;
   for (const node of NODES) {
     for (const request of aboutOurs) assert.equal((await ask(node, other, ...request)).status, 403, request[0]);
@@ -302,7 +303,7 @@ async function keepsOthersOut(_, device) {
       for (const request of [...aboutOurs, ...rest]) assert.equal((await ask(node, token, ...request)).status, 401, request[0]);
     }
     for (const address of [`view?exam=${SITTING}`, `entries/${SITTING}`, "day-end"]) assert.doesNotMatch(JSON.stringify(await ask(node, other, address)), /Shaikh|\b7000\d\d\b/u);
-    assert.equal((await ask(node, day.token, "spare-code", { ...key, sitting: 9 })).value.kind, "other-day");
+    assert.equal((await ask(node, day.token, "spare-code", { ...key, sitting: LATER })).value.kind, "other-day");
     assert.equal((await ask(node, day.token, "record", { ...several, act: "code-given" })).status, 409);
   }
   assert.equal((await ask(NODES[1].replace(/\d+$/u, (port) => Number(port) + 1), day.token, "view")).status, 401, "another district");
@@ -343,9 +344,18 @@ async function endsTheDay(tablet) {
 }
 
 async function theCentreHasEachRecordOnce(tablet, device) {
-  const asOfficer = (...words) => ctl("--token-file", path("controller.token"), ...words);
-  await ctl("result", "score", SITTING);
-  await ctl("result", "export", SITTING, "--dir", path("results"));
+  const { districts: [{ submitted, absent, differences }] } = await ctl("sitting", "reconcile", SITTING);
+  assert.deepEqual([submitted, absent, differences], [59, 1, []]);
+  assert.match(JSON.stringify(await asOfficer("candidate", "show", C5.candidate)), /handed in for the candidate, by Meera Kale/u);
+  const officer = await Desk.open(device, linkOf("controller"));
+  await officer.page.goto(`/sittings/${SITTING}`);
+  await officer.sees("1 of 1 hall ready");
+  await officer.sees("59 present, 1 absent, 0 not marked");
+  // The events are sealed until the closing, which would wait for the absentee unless the sittings are cancelled.
+  for (const sitting of [SITTING, SHORT]) await both("sitting", "change", sitting, "--cancel", "--reason", "The day is over");
+  await eventually(async () => assert.equal((await ctl("exam", "close", "tet", "--dry-run")).refusal ?? null, null));
+  await closeExam(day.officers, "tet");
+  await ctl("sitting", "export", SITTING, "--out", path("results"));
   const events = readFileSync(path("results/events.csv"), "utf8").split("\n");
   const entries = await entriesAt(NODES[0]);
   for (const { id, candidate, act, by } of entries) {
@@ -358,13 +368,6 @@ async function theCentreHasEachRecordOnce(tablet, device) {
   for (const text of ["signed in to the hall", "hall reported ready", "photos imported", "bundle imported", "released at this exam server", "telephone code"]) {
     assert.equal(events.filter((row) => row.includes(text) && row.includes("by Meera Kale")).length, 1, text);
   }
-  const { districts: [{ submitted, absent, differences }] } = await ctl("sitting", "reconcile", SITTING);
-  assert.deepEqual([submitted, absent, differences], [59, 1, []]);
-  assert.match(JSON.stringify(await asOfficer("candidate", "show", C5.candidate)), /handed in for the candidate, by Meera Kale/u);
-  const officer = await Desk.open(device, LINKS[0]);
-  await officer.page.goto(new URL(`/sittings/${SITTING}`, LINKS[0]).href);
-  await officer.sees("1 of 1 hall ready");
-  await officer.sees("59 present, 1 absent, 0 not marked");
   await tablet.tap(/Meera Kale/u, "Sign out");
   await bothCopy();
   for (const node of NODES) await eventually(async () => assert.equal((await ask(node, day.token, "view")).status, 401));
@@ -376,8 +379,10 @@ const STEPS = [confirmsTheClock, signsIn, preparesTheServers, takesAttendance, h
   givesARowItsTime, handsInForSomebody, keepsOthersOut, endsTheDay, theCentreHasEachRecordOnce];
 
 test("an invigilator runs a hall through a day without a line", async () => {
-  await prepare();
-  await withDevices(async ({ device }) => filmCard(await Desk.open(device, LINKS[0]), B6));
+  await withDevices(async ({ device }) => {
+    day.officers = await prepare(device);
+    await filmCard(day.officers[0], B6);
+  });
   // Only the tablet needs the whole browser, for its camera.
   const camera = ["--use-fake-device-for-media-stream", `--use-file-for-fake-video-capture=${path("card.mjpeg")}`];
   await withBrowser(camera, async (whole) => {

@@ -3,12 +3,13 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { answersFile } from "../../../node/web/js/device/answers_file.js";
 import { MARKUP } from "../console/desk.mjs";
-import { CONSOLE, Candidate, atNode, both, ctl, eventually, file, inIndia, local, path } from "../console/system.mjs";
+import { officersWithSessions } from "../console/people.mjs";
+import { CONSOLE, Candidate, asOfficer, atNode, both, ctl, eventually, file, inIndia, local, path } from "../console/system.mjs";
 
 export const NAMES = ["mumbai-1", "mumbai-2"];
 export const NODES = [27, 28].map((offset) => `http://localhost:${Number(new URL(CONSOLE).port) + offset}`);
 const OPERATORS = [37, 38].map((offset) => `http://127.0.0.1:${Number(new URL(CONSOLE).port) + offset}`);
-export const [SITTING, SHORT, CODE] = [7, 8, "7K2M-9QXD-4HTB-6WRC"];
+export const [SITTING, SHORT, LATER, CODE] = [1, 2, 3, "7K2M-9QXD-4HTB-6WRC"];
 const GIVEN = "Asha Imran Kavita Prakash Santosh Swati Rohini Nilesh Archana Hemant".split(" ");
 const FAMILY = "Patil Shaikh Mane Shinde Jadhav Wagh".split(" ");
 
@@ -59,11 +60,6 @@ export const bothCopy = () => eventually(async () => {
   }
 });
 
-/** Only the whole system can have the sample, and an idle node costs processor time too. */
-export async function killUnusedNodes() {
-  for (const name of ["nagpur-1", "nashik-1", "aurangabad-1"]) await local("kill", name);
-}
-
 export async function codeOf(hall, at = Date.now()) {
   const day = inIndia(at).slice(0, 10);
   return (await ctl("hall", "sheet", "--district", "mumbai", "--day", day)).find((one) => one.hall === hall && one.centre === "Ruia College").code;
@@ -76,34 +72,39 @@ export async function ask(node, token, address, body) {
   return { status: response.status, value: await response.json().catch(() => null) };
 }
 
-/** Plans the day, and cuts the line once both nodes have it. The paper stays sealed. */
-export async function prepare() {
-  const samples = (await ctl("sitting", "list")).filter((one) => one.closes > Date.now() && !one.reserve_of);
-  for (const { id } of samples) await both("sitting", "change", id, "--cancel", "--districts", "all", "--reason", "The nodes are needed");
-  await killUnusedNodes();
-  const rows = Object.values(seats).map(({ candidate, name, seat }) => `${candidate},MUM-${candidate - 698_000},"${name}",Mumbai,tet,${CODE},Ruia College,Hall 3,${seat}`);
-  const header = "number,roll,name,district,batch,access_code,centre,hall,seat";
-  await ctl("roster", "import", file("halls.csv", [header, ...rows, `700100,MUM-2100,Anil Gawade,Mumbai,short,${CODE},Ruia College,Hall 4,A1`]));
-  await ctl("paper", "import", file("tet.csv", ["kind,marks,key,stem,a,b", ...[1, 2, 3].map((n) => `choice,1,A,Question ${n}?,x,y`)]), "--title", "Paper I");
-  const plan = (batch, opens, closes, duration) =>
-    ctl("sitting", "create", "--paper", "7v1", "--title", "Teachers' test", "--opens", opens, "--closes", closes, "--duration", duration, "--districts", "mumbai", "--batch", batch);
-  await plan("tet", "now", "+3h", "2h");
-  await plan("short", "now", "+3h", "5s");
+/** Plans the day, and cuts the line once both nodes have it. The paper stays sealed. Gives the two officers. */
+export async function prepare(device) {
+  const rows = Object.values(seats).map(({ candidate, name, seat }) => `${candidate},MUM-${candidate - 698_000},"${name}",Mumbai,${CODE},Ruia College,Hall 3,${seat}`);
+  const header = "number,roll,name,district,access_code,venue,hall,seat";
+  const plan = (exam, paper, opens, duration) => ["sitting", "create", "--exam", exam, "--paper", paper, "--title", "Teachers' test",
+    "--opens", opens, "--closes", "+3h", "--duration", duration, "--districts", "mumbai"];
+  await ctl("district", "rename", "mumbai", "Mumbai");
+  // The hall's candidates sit a second exam three days later.
+  for (const exam of ["tet", "later"]) {
+    await ctl("exam", "create", exam, "--title", exam.toUpperCase());
+    await ctl("paper", "import", file("tet.csv", ["kind,marks,key,stem,a,b", ...[1, 2, 3].map((n) => `choice,1,A,Question ${n} of ${exam}?,x,y`)]), "--title", "Paper I");
+  }
+  await ctl("candidate", "import", file("halls.csv", [header, ...rows]), "--exam", "tet", "--exam", "later");
+  await ctl(...plan("tet", "1v1", "now", "2h"));
+  await ctl(...plan("tet", "1v1", "now", "5s"));
+  await ctl("candidate", "import", file("short.csv", [`${header},sitting`, `700100,MUM-2100,Anil Gawade,Mumbai,${CODE},Ruia College,Hall 4,A1,${SHORT}`]), "--exam", "tet");
+  const officers = await officersWithSessions(device);
   const holders = ["controller", "secretary"];
-  await both("paper", "deal", "7v1", "--to", holders.join(","), "--need", 2);
-  for (const holder of holders) await ctl("--token-file", path(`${holder}.token`), "paper", "fetch-share", "7v1", "--out", path("shares"));
+  await both("paper", "deal", "1v1", "--to", holders.join(","), "--need", 2);
+  for (const holder of holders) await ctl("--token-file", path(`${holder}.token`), "paper", "fetch-share", "1v1", "--out", path("shares"));
   // Last: the feed comes in order, so a node that has this sitting has the shares' check value.
-  await plan("tet", "+72h", "+75h", "2h");
+  await asOfficer(...plan("later", "2v1", "+72h", "2h"));
   await eventually(async () => {
-    for (const { feed } of await Promise.all(NAMES.map(statusOf))) assert.deepEqual([feed.sittings, feed.papers, feed.blobs_missing], [9, 7, 0]);
+    for (const { feed } of await Promise.all(NAMES.map(statusOf))) assert.deepEqual([feed.sittings, feed.papers, feed.blobs_missing], [3, 2, 0]);
   });
   await local("wan", "cut", "mumbai");
+  return officers;
 }
 
 /** Films the QR code of a real admit card from the console, askew, for Chromium's fake camera. */
 export async function filmCard(officer, { name }) {
-  await officer.go("Batches", "Print admit cards…");
-  await officer.fill({ Sitting: String(SITTING), "Files of access codes": path("halls.csv") });
+  await officer.page.goto("/exams/tet/cards");
+  await officer.fill({ "Files of access codes": path("halls.csv") });
   await officer.press("Show the cards");
   const jpeg = await officer.page.locator(":has(img.qr)", { hasText: name }).last().locator("img.qr").evaluate(async (image) => {
     const canvas = Object.assign(document.createElement("canvas"), { width: 640, height: 480 });

@@ -9,13 +9,13 @@ import { promisify } from "node:util";
 import { MARKUP } from "../console/desk.mjs";
 import { Candidate, PROGRAM, ctl, eventually, file, inIndia, local, path } from "../console/system.mjs";
 import { withDevices } from "../drivers/page.mjs";
-import { CODE, NAMES, NODES, Sitter, ask, beating, bothCopy, killUnusedNodes, statusOf } from "./district.mjs";
+import { CODE, NAMES, NODES, Sitter, ask, beating, bothCopy, statusOf } from "./district.mjs";
 import { Phone, findings } from "./tablet.mjs";
 
 const [MINUTE, DAY] = [60_000, 86_400_000];
 const ROOM = "Hall 5";
-/** Seat, name, batch, medium, subject, extra minutes an hour and room. */
-const ROSTER = [
+/** Seat, name, shift, medium, subject, extra minutes an hour and room. */
+const APPLICANTS = [
   ["A1", "Asha Patil", "morning", "mr", "science"], ["A2", "Imran Shaikh", "morning", "ur", "science"],
   ["A3", "Kavita Mane", "morning", "en", "social", 20], ["A4", "Swati Jadhav", "morning", "mr", "social"],
   ["A5", "Nilesh Wagh", "morning", "en", "science"], ["A6", "Hemant Gawade", "morning", "mr", "science"],
@@ -24,7 +24,7 @@ const ROSTER = [
   ["A1", "Archana Pawar", "afternoon", "mr", "social"],
   ["A1", "Vijay Naik", "morning", "mr", "science", 0, "Hall 6"], ["A1", "Sunita Bhosale", "evening", "mr", "science", 0, "Hall 7"],
 ];
-const people = ROSTER.map(([seat, name, batch], n) => Object.assign(new Sitter(NODES[n % 2], 710_001 + n, CODE), { seat, name, batch }));
+const people = APPLICANTS.map(([seat, name, shift], n) => Object.assign(new Sitter(NODES[n % 2], 710_001 + n, CODE), { seat, name, shift }));
 const [A1, A2, A3, A4, A5, A6, B1, B2, C1, later] = people;
 const PAPER = ["section,elective,key,stem,a,b,stem_mr,a_mr,b_mr", ...[["Common", ""], ["Subject", "science"], ["Subject", "social"]]
   .map(([section, elective], n) => `${section},${elective},A,Is ${n} a number?,yes,no,${n} ही संख्या आहे का?,होय,नाही`)];
@@ -40,7 +40,6 @@ const ILLNESS = "चक्कर आली, दहा मिनिटे बा�
 /** What the steps share. */
 const room = { sittings: {}, evening: inIndia(Date.now() + DAY).slice(0, 10) };
 
-const asOfficer = (...words) => ctl("--token-file", path("controller.token"), ...words);
 const codeOf = async (hall, day) => (await ctl("hall", "sheet", "--district", "mumbai", "--day", day)).find((one) => one.hall === hall).code;
 const seatAt = async ({ candidate }) => (await ask(NODES[1], room.token, "view")).value.seats.find((seat) => seat.candidate === candidate);
 const begins = (one) => one.begin(one.sitting, [{ choice: 1 }]).then(() => beating.add(one));
@@ -48,20 +47,24 @@ const tokenOf = (phone) => phone.page.evaluate(() => JSON.parse(localStorage.hal
 const rowOf = (phone, { name }) => phone.page.locator("tr", { hasText: name });
 
 async function prepare() {
-  await killUnusedNodes();
-  const rows = ROSTER.map(([seat, name, batch, medium, subject, extra = 0, hall = ROOM], n) =>
-    [710_001 + n, `MUM-${3001 + n}`, name, "Mumbai", batch, CODE, "Kirti College", hall, seat, medium, subject, extra].join());
-  await ctl("roster", "import", file("room.csv", ["number,roll,name,district,batch,access_code,centre,hall,seat,medium,electives,extra_minutes_per_hour", ...rows]));
+  const header = "number,roll,name,district,access_code,venue,hall,seat,medium,electives,extra_minutes_per_hour";
+  const rows = APPLICANTS.map(([seat, name, , medium, subject, extra = 0, hall = ROOM], n) =>
+    [710_001 + n, `MUM-${3001 + n}`, name, "Mumbai", CODE, "Kirti College", hall, seat, medium, subject, extra].join());
+  const register = (lines) => ctl("candidate", "import", file("room.csv", lines), "--exam", "tet");
+  await ctl("district", "rename", "mumbai", "Mumbai");
+  await ctl("exam", "create", "tet", "--title", "TET");
+  // The first sitting ends within seconds, so its candidate is registered before it is planned.
+  await register([header, rows[people.indexOf(C1)]]);
   const { paper } = await ctl("paper", "import", file("room-paper.csv", PAPER), "--title", "Paper II");
   const night = Date.parse(`${room.evening}T23:30:00+05:30`);
   const plans = [["early", "Drawing", "now", "+10s", "5s"], ["morning", "Paper I", "now", "+80m", "60m"], ["noon", "Typing", "now", "+15m", "14m"],
     ["afternoon", "Paper II", "+110m", "+4h", "60m"], ["evening", "Night school", new Date(night).toISOString(), new Date(night + 120 * MINUTE).toISOString(), "60m"]];
-  for (const [batch, title, opens, closes, duration] of plans) {
-    room.sittings[batch] = await ctl("sitting", "create", "--paper", paper, "--title", title, "--opens", opens, "--closes", closes, "--duration", duration,
-      "--districts", "mumbai", "--batch", batch);
+  for (const [shift, title, opens, closes, duration] of plans) {
+    room.sittings[shift] = await ctl("sitting", "create", "--exam", "tet", "--paper", paper, "--title", title, "--opens", opens, "--closes", closes, "--duration", duration);
   }
-  for (const one of people) one.sitting = room.sittings[one.batch].id;
-  for (const officer of ["controller", "secretary"]) await local("ctl", "--token-file", path(`${officer}.token`), "paper", "release", paper);
+  for (const one of people) one.sitting = room.sittings[one.shift].id;
+  await register([`${header},sitting`, ...rows.map((row, n) => `${row},${people[n].sitting}`)]);
+  await ctl("paper", "release", paper);
   // The release came last, and the feed comes in order.
   for (const node of NODES) await eventually(async () => assert.ok((await new Candidate(node, people[10].candidate, CODE).startable()).length));
   await eventually(async () => (await Promise.all(NAMES.map(statusOf))).forEach(({ feed }) => assert.equal(feed.blobs_missing, 0)));
@@ -262,7 +265,7 @@ async function reportsUnfairMeans(phone) {
 
 /** The board reads the new code out by telephone, and a colleague signs in with it first. */
 async function getsANewCode(phone) {
-  const [{ code }] = await asOfficer("hall", "replace-code", "--district", "mumbai", "--hall", `Kirti College, ${ROOM}`, "--day", room.day, "--reason", "It was seen");
+  const [{ code }] = await ctl("hall", "replace-code", "--district", "mumbai", "--hall", `Kirti College, ${ROOM}`, "--day", room.day, "--reason", "It was seen");
   assert.equal((await ask(NODES[1], "", "../sign-in", { name: "Anil Desai", code })).status, 200);
   await phone.sees("The board has replaced this hall's code.");
   await phone.hasInView("code-replaced", ".note", "button.primary");
@@ -275,7 +278,7 @@ async function getsANewCode(phone) {
 
 async function theBoardSeesIt(phone) {
   await local("wan", "heal", "mumbai");
-  const casesOf = async ({ sitting }) => (await asOfficer("case", "list", "--sitting", sitting)).cases;
+  const casesOf = async ({ sitting }) => (await ctl("case", "list", "--sitting", sitting)).cases;
   await eventually(async () => {
     const cases = await casesOf(A1);
     assert.deepEqual(cases.map(({ kind, text, candidates }) => [kind, text, candidates]), [
@@ -283,17 +286,17 @@ async function theBoardSeesIt(phone) {
       ["illness", ILLNESS, [A1.candidate]],
       ["power", "No power for five minutes.", [A1, A3, A4, A5].map(({ candidate }) => candidate)],
     ]);
-    const { found, statement, witnesses } = (await asOfficer("case", "show", cases[0].id)).report;
+    const { found, statement, witnesses } = (await ctl("case", "show", cases[0].id)).report;
     assert.deepEqual([found, statement, witnesses.join("\n")], Object.values(REPORT).slice(1));
     assert.deepEqual((await casesOf(B1)).map(({ kind }) => kind), ["power"]);
     assert.deepEqual((await casesOf(C1)).map(({ kind, candidates }) => [kind, candidates]), [["not-begun", [C1.candidate]]]);
-    const { unchecked, corrected } = await asOfficer("hall", "attendance", A1.sitting);
+    const { unchecked, corrected } = await ctl("hall", "attendance", A1.sitting);
     assert.deepEqual(unchecked.map(({ number, door }) => [number, door]), [[A5.candidate, "begun-absent"]]);
     assert.deepEqual(corrected.map(({ number, hall, seat }) => [number, hall, seat]),
       [[A2.candidate, `Kirti College, ${ROOM}`, "A9"], [A6.candidate, "Kirti College, Hall 6", "A6"]]);
     assert.match(corrected[0].changes.join(), /medium en.*social/u);
   });
-  await asOfficer("hall", "attendance", A1.sitting, "--out", path("attendance.csv"));
+  await ctl("hall", "attendance", A1.sitting, "--out", path("attendance.csv"));
   assert.match(readFileSync(path("attendance.csv"), "utf8"), /Kavita Mane.*90 min = 60 min/u);
   await phone.seat(A5);
   await phone.tap("Yes, present", /^Seats/u);

@@ -3,14 +3,18 @@
 use std::{path::Path, process::Stdio};
 
 use anyhow::{Result, ensure};
-use tests::{binary::workspace, cluster::Cluster, portal::Portal};
+use tests::{
+    binary::workspace,
+    cluster::{Builder, Cluster},
+    portal::Portal,
+};
 
-/// It begins with the sample by batch, and the links that the start prints.
-async fn run(script: &str) -> Result<()> {
+/// Runs a script in a cluster that begins empty.
+async fn run(machines: Builder<'_>, script: &str) -> Result<()> {
     if !super::is_ready() {
         return Ok(());
     }
-    run_in(&Cluster::whole().sample().start().await?, script, &[]).await
+    run_in(&machines.start().await?, script, &[]).await
 }
 
 /// The path of libfaketime, if it is installed.
@@ -51,7 +55,7 @@ async fn browser_runs_a_whole_exam_from_the_console() -> Result<()> {
     if !super::is_ready() {
         return Ok(());
     }
-    let cluster = Cluster::whole().sample().start().await?;
+    let cluster = Cluster::whole().start().await?;
     let doubts = cluster.plan.data.join("doubts.docx");
     let text = include_str!("../../browser/console/doubts.txt");
     std::fs::write(&doubts, import::template::docx_of(text)?)?;
@@ -97,25 +101,23 @@ async fn browser_makes_two_exams_of_applications_and_somebody_sits_both() -> Res
 
 #[tokio::test(flavor = "multi_thread")]
 async fn browser_declares_two_results_from_the_console() -> Result<()> {
-    if !super::is_ready() {
-        return Ok(());
-    }
     let mut machines = Cluster::whole().coordinators(1);
     if !tests::is_full() {
         machines = machines.districts(&["mumbai", "pune"]);
     }
-    run_in(&machines.start().await?, "results.mjs", &[]).await
+    run(machines, "results.mjs").await
 }
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "measures speed, and needs an optimised program: tests/run console"]
 async fn browser_watches_forty_thousand_from_the_console() -> Result<()> {
-    run("scale.mjs").await
+    run(Cluster::whole(), "scale.mjs").await
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn browser_runs_a_day_from_the_hall_page() -> Result<()> {
-    run("../invigilator/day.mjs").await
+    let machines = Cluster::builder().districts(&["mumbai", "pune"]);
+    run(machines, "../invigilator/day.mjs").await
 }
 
 /// Its last step moves a node's clock past midnight.
@@ -124,7 +126,7 @@ async fn browser_runs_a_shared_room_from_the_hall_page() -> Result<()> {
     if !super::is_ready() {
         return Ok(());
     }
-    let (mut machines, mut files) = (Cluster::whole().sample(), Vec::new());
+    let (mut machines, mut files) = (Cluster::builder(), Vec::new());
     let library = faketime();
     if let Some(library) = &library {
         machines = machines.settings(&[("PARIKSHA_LOCAL_FAKETIME", library)]);

@@ -35,7 +35,10 @@ pub(super) const THREE_NODES: &[&str] = &["mumbai", "pune"];
 /// In each district: more than any script uses.
 const CANDIDATES: usize = 60;
 
-/// What paper and sitting are called; `ways.mjs` knows it.
+/// The name of the hall's own exam.
+const EXAM: &str = "sample";
+
+/// What the exam, its paper and its sitting are called; `ways.mjs` knows it.
 const TITLE: &str = "Sample exam";
 
 /// What the page may say of an answer that a node has acknowledged.
@@ -90,8 +93,13 @@ impl Hall {
         duration: &str,
     ) -> anyhow::Result<Self> {
         let cluster = Cluster::builder().districts(districts).start().await?;
-        let mut sign_ins = crowd::by_batch::enrol(&cluster, CANDIDATES).await?;
-        sign_ins.retain(|one| district == "all" || one.district == district);
+        let all = crowd::applicants(&cluster, CANDIDATES);
+        let is_wanted =
+            |(index, line): &(usize, &str)| *index == 0 || district == "all" || line.contains(district);
+        let lines = all.split_inclusive('\n').enumerate().filter(is_wanted);
+        let applicants: String = lines.map(|(_, line)| line).collect();
+        let sign_ins = crowd::register(&cluster, EXAM, &applicants).await?;
+        cluster.ctl(&["exam", "set", EXAM, "--title", TITLE]).await?;
         let paper = cluster.file("paper.csv", paper()?)?;
         let imported = cluster
             .ctl(&["paper", "import", &paper, "--title", TITLE])
@@ -99,23 +107,12 @@ impl Hall {
         let paper = imported["paper"]
             .as_str()
             .context("paper import names the paper")?;
+        let create = [
+            "sitting", "create", "--exam", EXAM, "--paper", paper, "--title", TITLE,
+        ];
+        let times = ["--opens", "now", "--closes", "+3h", "--duration", duration];
         let made = cluster
-            .ctl(&[
-                "sitting",
-                "create",
-                "--paper",
-                paper,
-                "--title",
-                TITLE,
-                "--opens",
-                "now",
-                "--closes",
-                "+3h",
-                "--duration",
-                duration,
-                "--districts",
-                district,
-            ])
+            .ctl(&[&create[..], &times, &["--districts", district]].concat())
             .await?;
         cluster.ctl(&["paper", "release", paper]).await?;
         let sitting = serde_json::from_value(made["id"].clone())?;
@@ -191,7 +188,7 @@ impl Hall {
                 all.push((*item, seq.0, response.clone(), *late));
             }
         }
-        let attempts = self.attempts().await?;
+        let attempts = self.closed_attempts().await?;
         let mut counts = Counts::default();
         for account in &accounts {
             let none = Vec::new();
@@ -207,11 +204,14 @@ impl Hall {
         Ok(counts)
     }
 
-    async fn attempts(&self) -> anyhow::Result<BTreeMap<CandidateId, Value>> {
-        let listed = self
-            .cluster
-            .ctl_output(&["attempt", "list", &self.sitting.to_string()])
-            .await?;
+    /// Closes the exam, which unseals its answers, and returns its attempts. The sitting is cancelled first, because
+    /// the closing would wait for the candidates whom no script has used.
+    async fn closed_attempts(&self) -> anyhow::Result<BTreeMap<CandidateId, Value>> {
+        let sitting = self.sitting.to_string();
+        let cancel = ["sitting", "change", &sitting, "--cancel", "--reason=The end"];
+        self.cluster.ctl(&cancel).await?;
+        oracle::close(&self.cluster, self.sitting).await?;
+        let listed = self.cluster.ctl_output(&["attempt", "list", &sitting]).await?;
         let text = String::from_utf8(listed.stdout)?;
         let attempt = |line: &str| {
             let attempt: Value = serde_json::from_str(line)?;

@@ -3,22 +3,18 @@
 use std::fmt::Write as _;
 
 use anyhow::{Context, ensure};
-use local::teacher::SittingView;
-use protocol::ids::SittingId;
 use serde_json::{Value, json};
-use tests::{
-    cluster::{Cluster, PATIENCE},
-    crowd::{self, SignIn, by_batch::Plan},
-};
+use tests::{cluster::Cluster, crowd};
 
 use super::run;
 
-const DISTRICT: &str = "pune";
+const EXAM: &str = "in-order";
+const APPLICANTS: &str = "number,name,district\n200001,Ravi Kale,pune\n200002,Sana Shaikh,pune\n";
 const QUESTIONS: usize = 8;
 
-/// Candidates at both nodes of a district see questions and options as the file has them. Before that, the sealed paper is the file,
+/// Two candidates see questions and options as the file has them. Before that, the sealed paper is the file,
 /// and nobody reads it.
-pub(super) async fn nothing_is_shuffled(cluster: &Cluster, sign_ins: &[SignIn]) -> anyhow::Result<()> {
+pub(super) async fn nothing_is_shuffled(cluster: &Cluster) -> anyhow::Result<()> {
     let mut table = "key,stem,a,b,c,d\n".to_owned();
     for number in 1..=QUESTIONS {
         writeln!(table, "B,Question {number}?,first,second,third,fourth")?;
@@ -53,12 +49,8 @@ pub(super) async fn nothing_is_shuffled(cluster: &Cluster, sign_ins: &[SignIn]) 
     let early = cluster.ctl_output(&export).await?;
     ensure!(early.status.code() == Some(4), "nobody reads a sealed paper");
 
-    let plan = Plan {
-        title: "In order",
-        districts: DISTRICT,
-        ..Plan::default()
-    };
-    let sitting = plan.open(cluster, paper).await?;
+    let sign_ins = crowd::register(cluster, EXAM, APPLICANTS).await?;
+    let sitting = crowd::open_paper(cluster, EXAM, paper, "60m").await?;
     cluster.ctl(&export).await?;
     let exported: Value = serde_json::from_slice(&std::fs::read(&out)?)?;
     ensure!(
@@ -68,8 +60,8 @@ pub(super) async fn nothing_is_shuffled(cluster: &Cluster, sign_ins: &[SignIn]) 
     let in_order: Vec<Value> = (1..=QUESTIONS)
         .map(|item| json!({ "item": item, "kind": "choice", "options": [1, 2, 3, 4] }))
         .collect();
-    for sign_in in sign_ins.iter().filter(|one| one.district == DISTRICT) {
-        until_startable(cluster, sign_in, sitting).await?;
+    crowd::wait_until_startable(cluster, &sign_ins, sitting).await?;
+    for sign_in in &sign_ins {
         let seen = run(cluster, sign_in, "exam/order.mjs", &[]).await?;
         ensure!(
             seen == Value::Array(in_order.clone()),
@@ -78,15 +70,4 @@ pub(super) async fn nothing_is_shuffled(cluster: &Cluster, sign_ins: &[SignIn]) 
         );
     }
     Ok(())
-}
-
-/// Waits until a candidate can start a sitting at their node.
-pub(super) async fn until_startable(
-    cluster: &Cluster,
-    sign_in: &SignIn,
-    sitting: SittingId,
-) -> anyhow::Result<()> {
-    let url = &crowd::addresses(cluster, sign_in)[0];
-    let is_there = |views: &[SittingView]| views.iter().any(|view| view.id == sitting && view.released);
-    crowd::until_shown("the sitting can be started", PATIENCE, url, sign_in, is_there).await
 }

@@ -1,7 +1,7 @@
 // What a candidate sees of the board's changes: a late start, the reserve paper, a notice, more time, a cancellation. Plans its own exam.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { DISTRICT, NODE, addressOf, board, fileWith } from "../../drivers/hall.mjs";
+import { DISTRICT, NODE, addressOf, board, fileWith, register } from "../../drivers/hall.mjs";
 import { question, telling, withDevices } from "../../drivers/page.mjs";
 import { Person } from "../../drivers/person.mjs";
 import { eventually, learns, looksOften } from "../../drivers/waiting.mjs";
@@ -15,9 +15,9 @@ async function paperOf(title) {
 }
 
 test("the page follows the board's changes, and a notice stands at its question", async () => {
-  await board("roster", "import", fileWith("changed.csv", `number,name,district,batch,access_code\n${WHO.candidate},Om,${DISTRICT},changed,${WHO.code}\n`));
+  await register("changed", "Eligibility Test", ["number,name,district,access_code", `${WHO.candidate},Om,${DISTRICT},${WHO.code}`]);
   const [first, reserve] = [await paperOf("Leaked"), await paperOf("Reserve")];
-  const plan = ["--opens", "now", "--closes", "+1h", "--duration", "60m", "--districts", DISTRICT, "--batch", "changed"];
+  const plan = ["--opens", "now", "--closes", "+1h", "--duration", "60m", "--districts", DISTRICT, "--exam", "changed"];
   const { id } = await board("sitting", "create", "--paper", first, "--reserve", reserve, "--title", "Science", ...plan);
   const change = (...words) => board("sitting", "change", String(id), ...words);
   await change("--start-late", "1h", "--reason", "No power");

@@ -1,7 +1,7 @@
 // Every line of the lobby at its moment, and the time that the node gives against the time that was promised. Plans its own exams.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { DISTRICT, NODE, addressOf, board, fileWith } from "../../drivers/hall.mjs";
+import { DISTRICT, NODE, addressOf, board, fileWith, register } from "../../drivers/hall.mjs";
 import { question, telling, withDevices } from "../../drivers/page.mjs";
 import { Person } from "../../drivers/person.mjs";
 import { eventually, looksOften } from "../../drivers/waiting.mjs";
@@ -10,10 +10,12 @@ const MINUTE = 60_000;
 const CODE = "7K2M-9QXD-4HTB-6WRC";
 /** So far ahead an exam is planned that is to open before the candidate's eyes. It is brought forward once they wait for it. */
 const AHEAD_MS = 30 * MINUTE;
-/** Each has a batch, and so an exam, of their own; with the extra minutes an hour. */
+/** Each has an exam of their own; with the extra minutes an hour. */
 const PEOPLE = { early: 0, punctual: 0, extra: 20, late: 0, lateExtra: 20, last: 0, forgotten: 0, tomorrow: 20 };
 
 const numberOf = (name) => 900_002 + Object.keys(PEOPLE).indexOf(name);
+const examOf = (name) => name.toLowerCase();
+const codeOf = (name) => `${CODE.slice(0, -1)}${numberOf(name) % 10}`;
 const hour = (instant) => new Date(instant + 330 * MINUTE).toISOString().slice(11, 16);
 const line = ({ page }, text) => page.locator(".standing", { hasText: text });
 
@@ -22,10 +24,16 @@ async function paperOf(title) {
   return (await board("paper", "import", file, "--title", title)).paper;
 }
 
+async function releasedPaper({ name }) {
+  const paper = await paperOf(name);
+  await board("paper", "release", paper);
+  return paper;
+}
+
 /** Plans an exam of an hour for somebody who waits in the lobby; gives it as their node tells it. */
 async function plan(person, paper, opens, closes) {
   const times = ["--opens", opens, "--closes", closes, "--duration", "60m"];
-  const sitting = await board("sitting", "create", "--paper", paper, "--title", "Science", ...times, "--districts", DISTRICT, "--batch", person.name);
+  const sitting = await board("sitting", "create", "--paper", paper, "--title", "Science", ...times, "--districts", DISTRICT, "--exam", examOf(person.name));
   await line(person, /^(?!Wait: the exam server)/u).waitFor();
   return sitting;
 }
@@ -76,8 +84,8 @@ async function getsWhatIsPromised(person, promise) {
   console.log(`${person.name}: "${words}" The node gave ${(given / MINUTE).toFixed(2)} minutes, until ${hour(deadline)}.`);
 }
 
-const begins = (closes, promise) => async (person, released) => {
-  await plan(person, released, "now", closes);
+const begins = (closes, promise) => async (person) => {
+  await plan(person, await releasedPaper(person), "now", closes);
   await getsWhatIsPromised(person, promise);
 };
 
@@ -109,34 +117,34 @@ const DAYS = {
   late: begins("+13m", /^Begin now\. Only 1[0-2] minutes are left/u),
   lateExtra: begins("+13m", /^Begin now\. Only 3[0-3] minutes are left/u),
   last: begins("+2m", /^Begin now\. Less than 2 minutes/u),
-  async tomorrow(person, released) {
+  async tomorrow(person) {
     const { page } = person;
-    const { opens } = await plan(person, released, "+25h", "+28h");
+    const { opens } = await plan(person, await releasedPaper(person), "+25h", "+28h");
     await line(person, new RegExp(`^Wait: it opens on \\d+ \\w+.*${hour(opens)} IST`, "u")).waitFor();
     await page.getByText("You will have 80 minutes. This includes your extra time of 20 min.").waitFor();
     assert.doesNotMatch(await page.locator("body").innerText(), /Admit card/u);
-    await board("roster", "import", fileWith("name.csv", `number,name\n${person.candidate},Corrected name\n`));
+    await board("candidate", "correct", String(person.candidate), "--name", "Corrected name");
     await page.getByRole("heading", { name: "Welcome, Corrected name" }).waitFor();
     await page.locator("#bar").getByText("Corrected name").waitFor();
   },
 };
 
 test("the lobby says where things stand, and its minutes are those that are given", async () => {
-  const rows = Object.entries(PEOPLE).map(([name, extra]) => `${numberOf(name)},${name},${DISTRICT},${name},${extra},${CODE.slice(0, -1)}${numberOf(name) % 10}`);
-  await board("roster", "import", fileWith("roster.csv", ["number,name,district,batch,extra_minutes_per_hour,access_code", ...rows].join("\n")));
-  const released = await paperOf("Released");
-  await board("paper", "release", released);
+  for (const [name, extra] of Object.entries(PEOPLE)) {
+    const row = [numberOf(name), name, DISTRICT, extra, codeOf(name)].join();
+    await register(examOf(name), "Eligibility Test", ["number,name,district,extra_minutes_per_hour,access_code", row]);
+  }
   await withDevices(async ({ device }) => {
     const sits = async (name) => {
       const context = await device({ timezoneId: name === "tomorrow" ? "America/Los_Angeles" : "Asia/Kolkata" });
       await looksOften(context);
-      const who = { candidate: numberOf(name), code: `${CODE.slice(0, -1)}${numberOf(name) % 10}`, url: addressOf(NODE) };
+      const who = { candidate: numberOf(name), code: codeOf(name), url: addressOf(NODE) };
       const person = Object.assign(await Person.at(context, who), { name });
       await telling(person.page, async () => {
         await person.until("confirm");
         await person.press("[data-do=confirm]");
         await person.page.getByText("No exam is scheduled").waitFor();
-        await DAYS[name](person, released);
+        await DAYS[name](person);
       });
       await context.close();
     };

@@ -1,9 +1,9 @@
-// Mediums and electives, from the setter's files to the merit list. Plans its own exams in Mumbai. Settings: see drivers/hall.mjs and glyphs.mjs.
+// Mediums and electives, from the setter's files to the results. Plans its own exams in Mumbai. Settings: see drivers/hall.mjs and glyphs.mjs.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { FULL } from "../../drivers/full.mjs";
-import { addressOf, board, fileWith, unlock } from "../../drivers/hall.mjs";
+import { addressOf, board, fileWith, register, unlock } from "../../drivers/hall.mjs";
 import { allSaved, question, telling, withBrowser, withDevices } from "../../drivers/page.mjs";
 import { Person } from "../../drivers/person.mjs";
 import { eventually, learns } from "../../drivers/waiting.mjs";
@@ -15,17 +15,17 @@ const CODE = "7K2M-9QXD-4HTB-6WRC";
 const NODES = ["mumbai-1", "mumbai-2"];
 let lastNumber = 920_000;
 
-/** Registers people as a batch and opens a paper for them; resolves once both nodes have it. */
-async function open(batch, file, order, choices) {
+/** Registers people for an exam and opens a paper for them; resolves once both nodes have it. */
+async function open(exam, file, order, choices) {
   const people = choices.map((each) => ({ medium: "", electives: [], ...each, candidate: ++lastNumber, code: CODE, url: addressOf(NODES[0]) }));
-  const rows = people.map(({ candidate, medium, electives }) => `${candidate},Sana Patel,mumbai,${batch},${CODE},${medium},"${electives}"`);
-  await board("roster", "import", fileWith(`${batch}-roster.csv`, ["number,name,district,batch,access_code,medium,electives", ...rows].join("\n")));
-  const { paper } = await board("paper", "import", file, "--title", batch, "--keep-order", order);
-  const plan = ["--opens", "now", "--closes", "+3h", "--duration", "150m", "--districts", "mumbai", "--batch", batch];
-  const { id } = await board("sitting", "create", "--paper", paper, "--title", "Eligibility Test (2027)", ...plan);
+  const rows = people.map(({ candidate, medium, electives }) => `${candidate},Sana Patel,mumbai,${CODE},${medium},"${electives}"`);
+  await register(exam, "TET", ["number,name,district,access_code,medium,electives", ...rows]);
+  const { paper } = await board("paper", "import", file, "--title", exam, "--keep-order", order);
+  const plan = ["--opens", "now", "--closes", "+3h", "--duration", "150m", "--districts", "mumbai", "--exam", exam];
+  await board("sitting", "create", "--paper", paper, "--title", "Eligibility Test (2027)", ...plan);
   await board("paper", "release", paper);
   await Promise.all(NODES.map((node) => untilReleased(node, people.at(-1))));
-  return { sitting: String(id), people };
+  return people;
 }
 
 async function untilReleased(node, { candidate }) {
@@ -38,13 +38,14 @@ async function untilReleased(node, { candidate }) {
   }, 250);
 }
 
-/** Candidate, total and rank of each row of the merit list. */
-async function meritList(sitting) {
-  const file = fileWith(`merit-${sitting}.csv`);
-  await board("result", "score", sitting);
-  await board("result", "normalise", "--sittings", sitting, "--out", file);
+/** Closes the exam, and gives the number, total and rank of each row of its results. */
+async function results(exam) {
+  const file = fileWith(`${exam}-results.csv`);
+  await board("exam", "rules", exam, fileWith("rules.toml", 'pass = "1%"\nrounding = "exact"\n'));
+  await eventually("the exam closes", () => board("exam", "close", exam), 1_000);
+  await board("exam", "results", exam, "--out", file);
   const [header, ...rows] = readFileSync(file, "utf8").trim().split(/\r?\n/u).map((line) => line.split(","));
-  return rows.map((row) => ["candidate", "total", "rank"].map((name) => Number(row[header.indexOf(name)])));
+  return rows.map((row) => ["number", "total", "rank"].map((name) => Number(row[header.indexOf(name)])));
 }
 
 const sitsAt = async (device, who) => Person.on(await (await device({ reducedMotion: "reduce" })).newPage(), who);
@@ -128,7 +129,7 @@ async function endsInUrdu(person) {
 
 test("mediums follow each other at one computer", async () => {
   const mediums = (FULL ? Object.keys(MEDIUMS) : ["mr", "ur", "sd", "te"]).map((medium) => ({ medium }));
-  const { sitting, people } = await open("nine", fileWith("nine.csv", nineMediumsCsv()), "all", mediums);
+  const people = await open("nine", fileWith("nine.csv", nineMediumsCsv()), "all", mediums);
   await withDevices(async ({ device }) => {
     const first = await sitsAt(device, people[0]);
     const { page } = first;
@@ -149,11 +150,11 @@ test("mediums follow each other at one computer", async () => {
       await isGoodInUrdu(page, "sign-in");
     });
   });
-  assert.deepEqual(await meritList(sitting), people.map(({ candidate }) => [candidate, 5, 1]));
+  assert.deepEqual(await results("nine"), people.map(({ candidate }) => [candidate, 5, 1]));
 });
 
 test("questions stay in the medium, or in the language that was chosen for all", async () => {
-  const { people } = await open("stay", fileWith("nine.csv", nineMediumsCsv()), "all", [{ medium: "sd" }, { medium: "ta" }]);
+  const people = await open("stay", fileWith("nine.csv", nineMediumsCsv()), "all", [{ medium: "sd" }, { medium: "ta" }]);
   await withDevices(async ({ device }) => {
     const looksIn = async (person, { opens, other, next }) => {
       await person.until("item");
@@ -182,7 +183,7 @@ test("questions stay in the medium, or in the language that was chosen for all",
 });
 
 test("a computer without fonts says so, in a language that it can show", async (t) => {
-  const { people } = await open("fonts", fileWith("nine.csv", nineMediumsCsv()), "all", [{ medium: "ur" }]);
+  const people = await open("fonts", fileWith("nine.csv", nineMediumsCsv()), "all", [{ medium: "ur" }]);
   const accepted = ["NotoSans-", "NotoSansGujarati-"].map((name) => `<glob>*/${name}*</glob>`).join("");
   process.env.FONTCONFIG_FILE = fileWith("fonts.conf", `<fontconfig><dir>/usr/share/fonts/truetype/noto</dir><cachedir>${fileWith("fonts")}</cachedir>
     <selectfont><acceptfont>${accepted}</acceptfont><rejectfont><glob>*.ttf</glob></rejectfont></selectfont></fontconfig>`);
@@ -252,7 +253,7 @@ async function sitsPaperTwo(person, { medium, electives, wrongEvery }) {
   await handsIn(person);
 }
 
-test("candidates sit Paper II from Word files, and get the key's scores on one merit list", async () => {
+test("candidates sit Paper II from Word files, and get the key's scores in one ranking", async () => {
   await withDevices(async ({ device }) => {
     const folder = fileWith("paper-two");
     await writePaperTwo(folder, await (await device()).newPage());
@@ -261,20 +262,20 @@ test("candidates sit Paper II from Word files, and get the key's scores on one m
       { medium: "mr", electives: ["lang1-marathi", "lang2-urdu", "social"], wrongEvery: 5, total: FULL ? 120 : 24 },
       { medium: "en", electives: ["lang1-english", "lang2-marathi", "science"], wrongEvery: 3, total: 100 },
     ];
-    const { sitting, people } = await open("two", folder, "questions", FULL ? choices : choices.slice(0, 2));
+    const people = await open("two", folder, "questions", FULL ? choices : choices.slice(0, 2));
     for (const who of people) {
       const person = await sitsAt(device, who);
       await telling(person.page, () => sitsPaperTwo(person, who));
       await person.context.close();
     }
-    assert.deepEqual(await meritList(sitting), people.map(({ candidate, total }, at) => [candidate, total, at + 1]));
+    assert.deepEqual(await results("two"), people.map(({ candidate, total }, at) => [candidate, total, at + 1]));
   });
 });
 
 test("a paper of 1,000 questions is shown to its end, and scored", async () => {
   const answers = FULL ? 20 : 3;
   const rows = Array.from({ length: 1_000 }, (_, at) => `A,What is twice ${at + 1}?,${2 * at + 2},${2 * at + 3}`);
-  const { sitting, people } = await open("long", fileWith("long.csv", ["key,stem,a,b", ...rows].join("\n")), "all", [{}]);
+  const people = await open("long", fileWith("long.csv", ["key,stem,a,b", ...rows].join("\n")), "all", [{}]);
   await withDevices(async ({ device }) => {
     const person = await sitsAt(device, people[0]);
     const { page } = person;
@@ -287,5 +288,5 @@ test("a paper of 1,000 questions is shown to its end, and scored", async () => {
     await allSaved(page);
     await handsIn(person);
   });
-  assert.deepEqual(await meritList(sitting), [[people[0].candidate, answers, 1]]);
+  assert.deepEqual(await results("long"), [[people[0].candidate, answers, 1]]);
 });

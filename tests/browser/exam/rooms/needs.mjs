@@ -1,4 +1,4 @@
-// Needs in the roster follow the candidate from computer to computer, and stay at none. Settings: see drivers/hall.mjs.
+// Registered needs follow the candidate from computer to computer, and stay at none. Settings: see drivers/hall.mjs.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { NODE, grant, somebodyAt, tell } from "../../drivers/hall.mjs";
@@ -22,7 +22,7 @@ async function signsOut(person) {
   await isShown(person, "normal", "system");
 }
 
-test("letters and contrast of the roster apply at every computer, and the candidate has the last word", async () => {
+test("registered letters and contrast apply at every computer, and the candidate has the last word", async () => {
   await withDevices(async ({ device }) => {
     const who = somebodyAt(NODE);
     const first = await Person.at(await device(), who);

@@ -7,6 +7,7 @@ use anyhow::{Context, Result, ensure};
 use local::{demo::plan::NodePlan, teacher::Client};
 use serde_json::{Value, json};
 use tests::{
+    binary::Release,
     cluster::{Cluster, until},
     crowd::{self, SignIn},
 };
@@ -105,12 +106,22 @@ async fn the_tour_ends_at_a_portal_with_a_published_sample_even_after_an_interru
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_system_with_the_sample_by_batch_keeps_it() -> Result<()> {
-    let mut cluster = Cluster::whole().sample().start().await?;
-    let before = cluster.ctl(&["sitting", "list"]).await?;
-    assert_eq!(before[0]["batch"], "today");
+async fn a_system_with_the_sample_by_batch_keeps_it_and_gets_no_other() -> Result<()> {
+    let Some(archive) = Release::Format4.data()? else {
+        return Ok(());
+    };
+    let mut cluster = Cluster::whole().released_data(&archive).start().await?;
+    let listed = async |cluster: &Cluster| {
+        let sittings: Vec<Value> = serde_json::from_value(cluster.ctl(&["sitting", "list"]).await?)?;
+        let titles: Vec<Value> = sittings.iter().map(|row| row["title"].clone()).collect();
+        anyhow::Ok((titles, cluster.ctl(&["paper", "list"]).await?))
+    };
+    let before = listed(&cluster).await?;
+    assert_eq!(before.0[0], "Sample sitting");
     cluster.restart_elsewhere().await?;
-    assert_eq!(cluster.ctl(&["sitting", "list"]).await?, before);
+    assert_eq!(listed(&cluster).await?, before);
+    let links = String::from_utf8(cluster.local(&["console"]).await?.stdout)?;
+    assert_eq!(links.matches("#session=").count(), 2, "{links}");
     Ok(())
 }
 

@@ -23,7 +23,6 @@ pub struct Builder<'a> {
     topology: Topology,
     settings: Vec<(String, String)>,
     has_sample: bool,
-    has_portal: bool,
     has_released_data: bool,
     program: Option<PathBuf>,
     prepare: Option<Prepare<'a>>,
@@ -51,16 +50,11 @@ impl<'a> Builder<'a> {
         self
     }
 
-    /// With the older sample: a roster, sittings by batch, two officers and no portal. Only the whole cluster can have it.
-    pub fn sample(mut self) -> Self {
+    /// With the sample that a newcomer gets. Only the whole cluster can have it. Its closed exams are still being published
+    /// when the start returns.
+    pub fn sample_with_portal(mut self) -> Self {
         self.has_sample = true;
         self
-    }
-
-    /// With the sample that a newcomer gets, which has exams only. Its closed exams are still being published when the start returns.
-    pub fn sample_with_portal(mut self) -> Self {
-        self.has_portal = true;
-        self.sample()
     }
 
     /// Runs another version's program. Releases up to 0.4.1 can only start the whole cluster.
@@ -105,8 +99,6 @@ impl<'a> Builder<'a> {
             let mut arguments = vec!["--port-base", &port_base];
             if !self.has_sample {
                 arguments.push("--empty");
-            } else if !self.has_portal {
-                arguments.push("--no-portal");
             }
             let mut child = spawn(&program, &plan, &arguments, &self.settings)?;
             match wait_until_up(&mut child, &plan).await {

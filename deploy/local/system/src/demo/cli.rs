@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use anyhow::{Context, bail};
-use daemon::{CancellationToken, Clock, Hangup, LogSettings, Signals, SystemClock, stdout};
+use daemon::{CancellationToken, Hangup, LogSettings, Signals, stdout};
 
 use super::{
     commands,
@@ -32,9 +32,6 @@ pub(crate) struct Up {
     /// A new system's time zone, such as Europe/Berlin [default: this machine's; Asia/Kolkata if that is UTC]
     #[arg(long, value_parser = crate::zone::parse)]
     zone: Option<protocol::zone::Zone>,
-    /// For tests: a new system gets the sample of 0.5.0, with sittings by batch, and without its portal.
-    #[arg(long, hide = true, alias = "no-portal")]
-    sample_by_batch: bool,
     /// For tests: only so many coordinators. Must be given again at each start.
     #[arg(long, hide = true, requires = "empty", value_parser = clap::value_parser!(u16).range(1..=i64::from(COORDINATORS)))]
     coordinators: Option<u16>,
@@ -100,14 +97,6 @@ enum Action {
 }
 
 impl Up {
-    fn sample(&self) -> seed::Sample {
-        if self.sample_by_batch {
-            seed::Sample::ByBatch
-        } else {
-            seed::Sample::Exams
-        }
-    }
-
     fn topology(&self) -> Topology {
         let whole = Topology::default();
         Topology {
@@ -231,7 +220,7 @@ async fn start(system: &mut System, options: &Up) -> anyhow::Result<()> {
     };
     setup::cluster(system, options.zone.as_ref(), &say).await?;
     let teachers = options.candidates as usize;
-    if !options.empty && seed::with_sample(system, options.sample(), teachers, &say).await? && teachers == 0 {
+    if !options.empty && seed::with_sample(system, teachers, &say).await? && teachers == 0 {
         simulation::start_background(&system.plan, &system.tasks)?;
     }
     if teachers > 0 {
@@ -241,7 +230,6 @@ async fn start(system: &mut System, options: &Up) -> anyhow::Result<()> {
     setup::portal(system, &say).await?;
     say("waiting for every exam server to be ready");
     system.wait_until_ready().await?;
-    let sittings = system.ask(&["sitting", "list"]).await?;
     // If the centre refuses this command, as it does in strict mode, the welcome message names no hall.
     let sheets = system
         .ask(&["hall", "sheet", "--district", DISTRICTS[0].0, "--day", "today"])
@@ -250,11 +238,6 @@ async fn start(system: &mut System, options: &Up) -> anyhow::Result<()> {
     let staff =
         officers::links(&system.plan).await? + &welcome::hall(&system.plan, &sheets).unwrap_or_default();
     progress.finish_and_clear();
-    stdout::line(welcome::words(
-        &system.plan,
-        &staff,
-        &sittings,
-        SystemClock.wall_ms(),
-    )?)?;
+    stdout::line(welcome::words(&system.plan, &staff)?)?;
     Ok(())
 }

@@ -1,11 +1,12 @@
-//! The sample's two officers and its examiner. They are ordinary accounts whose passwords and authenticator secrets are stored in the
-//! data directory, so that this program can sign them in and print a link for each.
+//! The sample's officers and its examiner. They are ordinary accounts whose passwords and authenticator secrets are
+//! stored in the data directory, so that this program can sign them in, act as them, and print their links.
 
 use std::{
     fmt::Write,
     fs,
     path::PathBuf,
     process::{Output, Stdio},
+    time::Duration,
 };
 
 use anyhow::{Context, Result, ensure};
@@ -23,6 +24,23 @@ struct Secrets {
     password: String,
     /// An examiner has no authenticator.
     totp_uri: Option<String>,
+    /// The start of the authenticator's last step whose code this program has used, in seconds since 1970.
+    #[serde(default)]
+    used_step_seconds: u64,
+}
+
+impl Secrets {
+    fn read(plan: &Plan, name: &str) -> Result<Self> {
+        Ok(serde_json::from_slice(&fs::read(file(plan, name, "json"))?)?)
+    }
+
+    fn write(&self, plan: &Plan, name: &str) -> Result<()> {
+        Ok(fs::write(file(plan, name, "json"), serde_json::to_vec(self)?)?)
+    }
+
+    fn app(&self) -> Result<Option<Totp>> {
+        Ok(self.totp_uri.as_deref().map(Totp::from_url).transpose()?)
+    }
 }
 
 /// Sets the password of an invited account, and an officer's authenticator.
@@ -38,14 +56,16 @@ pub(crate) async fn activate(plan: &Plan, name: &str, invitation: &str) -> Resul
         .lines()
         .find(|line| line.starts_with("otpauth:"))
         .map(str::to_owned);
-    let app = totp_uri.as_deref().map(Totp::from_url).transpose()?;
-    fs::write(
-        file(plan, name, "json"),
-        serde_json::to_vec(&Secrets { password, totp_uri })?,
-    )?;
-    let Some(code) = app.map(|app| app.generate_current()) else {
-        return succeeded(&first);
+    let secrets = Secrets {
+        password,
+        totp_uri,
+        used_step_seconds: 0,
     };
+    secrets.write(plan, name)?;
+    if secrets.totp_uri.is_none() {
+        return succeeded(&first);
+    }
+    let code = fresh_code(plan, name).await?;
     succeeded(&ctl(plan, name, &command, &format!("{typed}{code}\n")).await?)
 }
 
@@ -64,32 +84,34 @@ pub(crate) async fn ask(plan: &Plan, name: &str, command: &[&str]) -> Result<ser
 pub(crate) async fn both(plan: &Plan, command: &[&str]) -> Result<()> {
     for name in NAMES {
         session(plan, name).await?;
-        if let Err(refusal) = succeeded(&ctl(plan, name, command, "").await?) {
-            let listed = ctl(plan, name, &["approval", "list"], "").await?;
-            unless_asked(
-                refusal,
-                name,
-                &serde_json::from_slice(&listed.stdout).unwrap_or_default(),
-            )?;
-        }
+        approve(plan, name, command, "").await?;
     }
     Ok(())
 }
 
-/// Returns `refusal` as an error, unless `requests` already has a pending approval request by `officer`. An interrupted
-/// start can leave such a request behind, and it still counts as the first approval. A refusal with any other cause
-/// will recur for the second officer.
-pub(crate) fn unless_asked(
-    refusal: anyhow::Error,
-    officer: &str,
-    requests: &serde_json::Value,
-) -> Result<()> {
-    let mut requests = requests.as_array().into_iter().flatten();
-    if requests.any(|request| request["by"] == officer) {
-        Ok(())
-    } else {
-        Err(refusal)
+/// Runs `command` as each of `officers`, for an action that needs their fresh codes. It may wait for those.
+pub(crate) async fn both_with_codes(plan: &Plan, officers: [&str; 2], command: &[&str]) -> Result<()> {
+    for name in officers {
+        session(plan, name).await?;
+        let code = fresh_code(plan, name).await?;
+        approve(plan, name, command, &format!("{code}\n")).await?;
     }
+    Ok(())
+}
+
+/// Runs `command` as `officer`. A refusal is no error if that officer has a pending request. An interrupted start can
+/// leave such a request behind, and it still counts as the first approval. A refusal with any other cause will recur
+/// for the second officer.
+async fn approve(plan: &Plan, officer: &str, command: &[&str], typed: &str) -> Result<()> {
+    let Err(refusal) = succeeded(&ctl(plan, officer, command, typed).await?) else {
+        return Ok(());
+    };
+    let requests = ask(plan, officer, &["approval", "list"])
+        .await
+        .unwrap_or_default();
+    let mut requests = requests.as_array().into_iter().flatten();
+    ensure!(requests.any(|request| request["by"] == officer), refusal);
+    Ok(())
 }
 
 /// Returns the console's address and a sign-in link for each sample officer and the examiner. Each link uses a different
@@ -122,8 +144,9 @@ pub(crate) async fn links(plan: &Plan) -> Result<String> {
 pub(crate) fn codes(plan: &Plan) -> Result<String> {
     let mut text = String::new();
     for name in NAMES.into_iter().filter(|name| file(plan, name, "json").exists()) {
-        let Secrets { totp_uri, .. } = serde_json::from_slice(&fs::read(file(plan, name, "json"))?)?;
-        let code = next_code(totp_uri.as_deref())?;
+        let app = Secrets::read(plan, name)?.app()?;
+        // This is the next code, because the current one may be used up.
+        let code = app.map_or_default(|app| app.generate(app.next_step_current()).to_string());
         write!(text, "\n  code of {name:<13}  {code} (for a minute, and once)")?;
     }
     Ok(text)
@@ -131,17 +154,27 @@ pub(crate) fn codes(plan: &Plan) -> Result<String> {
 
 async fn session(plan: &Plan, name: &str) -> Result<String> {
     if !ctl(plan, name, &["whoami"], "").await?.status.success() {
-        let Secrets { password, totp_uri } = serde_json::from_slice(&fs::read(file(plan, name, "json"))?)?;
-        let typed = format!("{password}\n{}\n", next_code(totp_uri.as_deref())?);
+        let password = Secrets::read(plan, name)?.password;
+        let typed = format!("{password}\n{}\n", fresh_code(plan, name).await?);
         succeeded(&ctl(plan, name, &["login", name], &typed).await?)?;
     }
     Ok(fs::read_to_string(file(plan, name, "token"))?.trim().to_owned())
 }
 
-/// Returns an authenticator's next code, because the current one may be used up. It is empty without an authenticator.
-fn next_code(totp_uri: Option<&str>) -> Result<String> {
-    let app = totp_uri.map(Totp::from_url).transpose()?;
-    Ok(app.map_or_default(|app| app.generate(app.next_step_current()).to_string()))
+/// Returns a code that this program has not used. It is empty without an authenticator. The centre accepts the current
+/// step's code and the next one, so this waits up to 30 seconds if both are used.
+async fn fresh_code(plan: &Plan, name: &str) -> Result<String> {
+    let mut secrets = Secrets::read(plan, name)?;
+    let Some(app) = secrets.app()? else {
+        return Ok(String::new());
+    };
+    while app.next_step_current() == secrets.used_step_seconds {
+        tokio::time::sleep(Duration::from_secs(app.ttl())).await;
+    }
+    let next = app.next_step_current();
+    secrets.used_step_seconds = (secrets.used_step_seconds + app.step()).clamp(next - app.step(), next);
+    secrets.write(plan, name)?;
+    Ok(app.generate(secrets.used_step_seconds).to_string())
 }
 
 fn file(plan: &Plan, name: &str, extension: &str) -> PathBuf {

@@ -339,9 +339,9 @@ impl Plan {
         self.data.join("training.sample")
     }
 
-    /// Returns the path of the marker file for a sample that consists of exams. Without that file, any sample is the
-    /// older one, whose sittings are planned by batch.
-    pub fn exams_mark(&self) -> PathBuf {
+    /// Returns the path of the marker file that exists if the system has the sample. A system with the sample of 0.5.0
+    /// or earlier lacks this file, so nothing is added to it.
+    pub fn sample_mark(&self) -> PathBuf {
         self.data.join("exams.sample")
     }
 

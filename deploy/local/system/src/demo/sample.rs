@@ -29,20 +29,6 @@ pub(crate) const SITTING_NOW: [&str; 5] = [
 pub(crate) const APPLICANTS_HEADER: &str =
     "number,application,name,district,venue,hall,seat,extra_minutes_per_hour,access_code\n";
 
-/// The first paper's title in the older sample, `Sample::ByBatch`.
-pub(crate) const PAPER_TITLE: &str = "Sample paper";
-
-/// The default number of candidates per district in the older sample, `Sample::ByBatch`.
-pub(crate) const CANDIDATES_PER_DISTRICT: usize = 40;
-
-/// The batch of the sitting that is under way. `IN_OTHER_BATCHES`, below, is the number of each district's candidates
-/// who are in other batches.
-pub(crate) const TODAY: &str = "today";
-pub(crate) const IN_OTHER_BATCHES: usize = 20;
-
-/// The batch of the finished sitting.
-pub(crate) const ESSAY: &str = "essay";
-
 /// The hall of each district's first candidates, including the one whose sign-in the welcome message prints.
 pub(crate) const FIRST_HALL: &str = "Hall 1";
 const ROWS: [char; 6] = ['A', 'B', 'C', 'D', 'E', 'F'];
@@ -128,62 +114,20 @@ fn hall_and_seat(place: usize) -> (String, String) {
     )
 }
 
-/// Returns a roster of `per_district` candidates in each district, as the CSV that `parikshactl roster import` accepts.
-/// Every tenth candidate has 20 minutes an hour of extra time.
+/// Returns a list of `per_district` applicants in each district, without seats or access codes, as CSV for
+/// `candidate import`. Every tenth applicant has 20 minutes an hour of extra time.
 pub fn roster(per_district: usize) -> String {
-    roster_of(1..=per_district, |_| "")
-}
-
-/// Returns the batch of the candidate at `index` in a district. The sample has no sitting for the batch `free`, so a
-/// new user can plan one for any time.
-pub(crate) fn batch(index: usize) -> &'static str {
-    match index {
-        21..=30 => ESSAY,
-        31..=35 => "tomorrow",
-        36..=40 => "free",
-        _ => TODAY,
-    }
-}
-
-/// Like [`roster`], for the candidates at the positions `places` in each district. `batch` maps a position to its
-/// batch.
-pub(crate) fn roster_of(places: RangeInclusive<usize>, batch: fn(usize) -> &'static str) -> String {
-    let mut csv = String::from("number,name,roll,district,batch,extra_minutes_per_hour\n");
+    let mut csv = String::from("number,name,roll,district,extra_minutes_per_hour\n");
     for (place, (district, _)) in DISTRICTS.iter().enumerate() {
-        for index in places.clone() {
+        for index in 1..=per_district {
             let number = candidate_number(place, index);
             let extra = if index % 10 == 0 { 20 } else { 0 };
             let (name, code) = (name(place, index), district[..3].to_uppercase());
             // Writing to a string cannot fail.
-            let _ = writeln!(
-                csv,
-                "{number},{name},{code}-{index:04},{district},{},{extra}",
-                batch(index)
-            );
+            let _ = writeln!(csv, "{number},{name},{code}-{index:04},{district},{extra}");
         }
     }
     csv
-}
-
-/// Returns the roster of the older sample (`Sample::ByBatch`), with halls and seats.
-pub(crate) fn seated_roster(places: RangeInclusive<usize>) -> String {
-    let cells = std::iter::once("centre,hall,seat".to_owned()).chain(places.clone().map(seat).cycle());
-    let roster = roster_of(places, batch);
-    roster
-        .lines()
-        .zip(cells)
-        .map(|(line, cells)| [line, ",", &cells, "\n"].concat())
-        .collect()
-}
-
-/// Returns the CSV cells for venue, hall and seat of the candidate at `index`. Today's batch fills one hall after the
-/// other, and the other batches sit in the library.
-fn seat(index: usize) -> String {
-    let is_first = index <= CANDIDATES_PER_DISTRICT - IN_OTHER_BATCHES;
-    let place = index - 1 - if is_first { 0 } else { IN_OTHER_BATCHES };
-    let (hall, seat) = hall_and_seat(place);
-    let hall = if batch(index) == TODAY { &hall } else { "Library" };
-    format!("Model College,{hall},{seat}")
 }
 
 /// Returns a candidate's number. `district` is an index into [`DISTRICTS`], and `index` is the candidate's position in
@@ -228,11 +172,8 @@ mod tests {
 
     #[test]
     fn halls_fill_row_by_row() {
-        let seats = [1, 20, 21, 41, 81].map(|index| seat(index).replace("Model College,", ""));
-        assert_eq!(
-            seats,
-            ["Hall 1,A1", "Hall 1,B10", "Library,A1", "Hall 1,C1", "Hall 2,A1"]
-        );
+        let seats = [0, 19, 59, 60].map(|place| <[String; 2]>::from(hall_and_seat(place)).join(","));
+        assert_eq!(seats, ["Hall 1,A1", "Hall 1,B10", "Hall 1,F10", "Hall 2,A1"]);
     }
 
     #[test]

@@ -2,9 +2,8 @@
 //! anything else is left unchanged.
 //!
 //! The sample has an exam at each stage of its life. The exam in `upcoming` is being prepared, the one in `running` can
-//! be sat now, and those in `published` are closed. An examiner holds the tests in `training`. `by_batch` is the sample of earlier versions.
+//! be sat now, and those in `published` are closed. An examiner holds the tests in `training`.
 
-mod by_batch;
 pub(crate) mod published;
 mod running;
 mod staff;
@@ -16,10 +15,7 @@ use std::fs;
 use anyhow::Context;
 use serde_json::Value;
 
-use crate::demo::{
-    sample::{self, PAPER_TITLE},
-    system::System,
-};
+use crate::demo::{sample, system::System};
 
 /// The board's name on admit cards and certificates.
 const BOARD: &str = "Sample Council of Examination";
@@ -47,119 +43,64 @@ const BOARD_DETAILS: [[&str; 2]; 7] = [
     ],
 ];
 
-/// Which sample an empty system gets. A system that has a sample keeps it.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Sample {
-    /// The default sample: only exams, with a portal and a venue that has its own nodes.
-    Exams,
-    /// For tests: a roster whose sittings are planned by batch, not by exam. Nothing is added in the background, so a
-    /// test knows the numbers of its own papers and sittings.
-    ByBatch,
-}
-
-/// What the centre already contains, which decides whether the sample may be loaded.
-struct Found {
-    papers: Value,
-    sittings: Value,
-    officers: Value,
-    candidates: u64,
-}
-
-// === impl Found ===
-
-impl Found {
-    fn has_officers(&self) -> bool {
-        rows(&self.officers)
-            .iter()
-            .any(|officer| officer["removed"] != true)
-    }
-
-    /// Returns whether the centre is empty, apart from what an interrupted start may have left of the sample.
-    /// `has_begun` means that the import of the sample's roster has begun, so candidates may exist.
-    fn lacks_the_sample(&self, has_begun: bool) -> bool {
-        let is_own = |paper: &Value| paper["title"] == PAPER_TITLE;
-        rows(&self.sittings).is_empty()
-            && rows(&self.papers).iter().all(is_own)
-            && !self.has_officers()
-            && (has_begun || self.candidates == 0)
-    }
-}
-
 fn rows(list: &Value) -> &[Value] {
     list.as_array().map_or(&[], Vec::as_slice)
 }
 
-/// Adds up the candidate counts named in `counts` for each district, and returns the greatest sum.
-async fn most_in_a_district(system: &mut System, counts: &[&str]) -> anyhow::Result<u64> {
-    let status = system.ask(&["status"]).await?;
-    let of = |district: &Value| -> u64 {
-        let counted = counts
+/// Returns whether the centre has no paper, sitting or candidate.
+async fn has_no_content(system: &mut System) -> anyhow::Result<bool> {
+    let has_candidates = |district: &Value| district["candidates"]["registered"].as_u64() > Some(0);
+    Ok(rows(&system.ask(&["paper", "list"]).await?).is_empty()
+        && rows(&system.ask(&["sitting", "list"]).await?).is_empty()
+        && !rows(&system.ask(&["status"]).await?["districts"])
             .iter()
-            .filter_map(|count| district["candidates"][count].as_u64());
-        counted.sum()
-    };
-    Ok(rows(&status["districts"]).iter().map(of).max().unwrap_or(0))
+            .any(has_candidates))
 }
 
-/// Loads the sample into an empty system, resuming if an earlier start was interrupted. In a system that already has
-/// the sample, it opens a new sitting if the last one has ended. Returns whether it opened a sitting. A newly opened
-/// exam gets enough candidates for `teachers` simulated teachers.
-pub async fn with_sample(
-    system: &mut System,
-    wanted: Sample,
-    teachers: usize,
-    say: &dyn Fn(&str),
-) -> anyhow::Result<bool> {
-    let found = Found {
-        papers: system.ask(&["paper", "list"]).await?,
-        sittings: system.ask(&["sitting", "list"]).await?,
-        officers: system.ask(&["officer", "list"]).await?,
-        candidates: most_in_a_district(system, &["registered"]).await?,
-    };
-    let (unfinished, mark) = (
-        system.plan.data.join("sample.unfinished"),
-        system.plan.exams_mark(),
-    );
-    if !unfinished.exists() {
-        let has_begun = by_batch::has_begun(system);
-        if !found.lacks_the_sample(has_begun) {
-            return Ok(if mark.exists() {
-                running::reopen(system, teachers).await
-            } else {
-                by_batch::reopen(system, &found).await
-            });
-        }
-        if wanted == Sample::Exams && !has_begun {
-            fs::write(&mark, "")?;
-        }
-        fs::write(&unfinished, "")?;
-    }
-    // An empty system created by an earlier version cannot have accounts until its upgrade is finished.
+async fn has_officers(system: &mut System) -> anyhow::Result<bool> {
+    // A system that an earlier version created lists no accounts until its upgrade is finished.
     if system.ask(&["upgrade", "show"]).await?["finished"] != true {
         system.ask(&["upgrade", "finish"]).await?;
     }
-    if mark.exists() {
-        fill(system, &found, teachers, say).await?;
-    } else {
-        by_batch::fill(system, &found, say).await?;
+    let accounts = system.ask(&["account", "list"]).await?;
+    let is_officer = |row: &Value| row["removed"] != true && rows(&row["roles"]).contains(&"officer".into());
+    Ok(rows(&accounts).iter().any(is_officer))
+}
+
+/// Loads the sample into an empty system, resuming if an earlier start was interrupted. In a system that already has
+/// the sample, it opens a new exam if the running one has ended. Returns whether it opened an exam. A newly opened
+/// exam gets enough candidates for `teachers` simulated teachers.
+pub async fn with_sample(system: &mut System, teachers: usize, say: &dyn Fn(&str)) -> anyhow::Result<bool> {
+    let (unfinished, mark) = (
+        system.plan.data.join("sample.unfinished"),
+        system.plan.sample_mark(),
+    );
+    if has_no_content(system).await? && !has_officers(system).await? {
+        fs::write(&unfinished, "")?;
+        fs::write(&mark, "")?;
     }
-    if wanted == Sample::Exams {
-        published::prepare(&system.plan)?;
-        fs::write(system.plan.venue_mark(), "")?;
+    if !mark.exists() {
+        return Ok(false);
     }
+    if !unfinished.exists() {
+        return Ok(running::reopen(system, teachers).await);
+    }
+    fill(system, teachers, say).await?;
+    published::prepare(&system.plan)?;
+    fs::write(system.plan.venue_mark(), "")?;
     fs::remove_file(unfinished)?;
     Ok(true)
 }
 
-async fn fill(system: &mut System, found: &Found, teachers: usize, say: &dyn Fn(&str)) -> anyhow::Result<()> {
-    if !found.has_officers() {
+async fn fill(system: &mut System, teachers: usize, say: &dyn Fn(&str)) -> anyhow::Result<()> {
+    if !has_officers(system).await? {
         system
             .ask(&[&["board", "set"], BOARD_DETAILS.as_flattened()].concat())
             .await?;
         say("planning today's exam, and releasing its paper");
         running::add(system, teachers).await?;
         say("registering applicants for next week's exam");
-        upcoming::add(system, &[upcoming::WINTER]).await?;
+        upcoming::add(system).await?;
         say("adding an examiner, with a district of her own");
         training::add_examiner(system).await?;
     }
@@ -169,11 +110,10 @@ async fn fill(system: &mut System, found: &Found, teachers: usize, say: &dyn Fn(
 
 /// Registers more sample candidates, if needed so that at least `teachers` of them have yet to sit.
 pub async fn with_candidates(system: &mut System, teachers: usize, say: &dyn Fn(&str)) -> anyhow::Result<()> {
-    if system.plan.exams_mark().exists() {
-        running::with_candidates(system, teachers, say).await
-    } else {
-        by_batch::with_candidates(system, teachers, say).await
+    if system.plan.sample_mark().exists() {
+        running::with_candidates(system, teachers, say).await?;
     }
+    Ok(())
 }
 
 /// Returns the exam's row in `exam list`, creating the exam first if necessary.
@@ -193,76 +133,13 @@ async fn ensure_exam(system: &mut System, name: &str, title: &str) -> anyhow::Re
 /// title.
 async fn ensure_paper(system: &mut System, title: &str) -> anyhow::Result<Value> {
     let papers = system.ask(&["paper", "list"]).await?;
-    match rows(&papers).iter().find(|row| row["title"] == title) {
-        Some(row) => Ok(row.clone()),
-        None => import_paper(system, (title, sample::PAPER)).await,
+    if let Some(row) = rows(&papers).iter().find(|row| row["title"] == title) {
+        return Ok(row.clone());
     }
-}
-
-async fn import_paper(system: &mut System, (title, csv): (&str, &str)) -> anyhow::Result<Value> {
     let name = title.to_lowercase().replace(' ', "-");
     let file = system.plan.data.join(name).with_extension("csv");
-    fs::write(&file, csv).context("a sample paper cannot be written")?;
+    fs::write(&file, sample::PAPER).context("a sample paper cannot be written")?;
     system
         .ask(&["paper", "import", &file.to_string_lossy(), "--title", title])
         .await
-}
-
-/// Returns whether all expected candidates have handed in. `sitting` is the output of `sitting show`.
-fn have_all_handed_in(sitting: &Value) -> bool {
-    rows(&sitting["districts"])
-        .iter()
-        .all(|row| row["counts"]["handed_in"] == row["counts"]["expected"])
-}
-
-#[cfg(test)]
-mod tests {
-    use serde_json::json;
-
-    use super::*;
-
-    fn empty() -> Found {
-        Found {
-            papers: json!([]),
-            sittings: json!([]),
-            officers: json!([]),
-            candidates: 0,
-        }
-    }
-
-    #[test]
-    fn the_sample_goes_into_an_empty_system_and_into_one_that_has_a_part_of_it() {
-        assert!(empty().lacks_the_sample(false));
-        let half_done = Found {
-            papers: json!([{ "paper": "1v1", "title": PAPER_TITLE }]),
-            candidates: 20,
-            ..empty()
-        };
-        assert!(half_done.lacks_the_sample(true));
-    }
-
-    #[test]
-    fn the_sample_never_comes_to_what_others_made() {
-        let others = [
-            Found {
-                sittings: json!([{ "id": 1, "title": "Sample sitting" }]),
-                ..empty()
-            },
-            Found {
-                papers: json!([{ "paper": "1v1", "title": "TET 2027" }]),
-                ..empty()
-            },
-            Found {
-                officers: json!([{ "name": "meera", "removed": false }]),
-                ..empty()
-            },
-            Found {
-                candidates: 1,
-                ..empty()
-            },
-        ];
-        for found in others {
-            assert!(!found.lacks_the_sample(false));
-        }
-    }
 }

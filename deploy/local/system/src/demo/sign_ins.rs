@@ -6,7 +6,10 @@ use std::path::Path;
 use anyhow::Context;
 use protocol::ids::CandidateId;
 
-use crate::demo::{plan::DISTRICTS, sample};
+use crate::demo::{
+    plan::{DISTRICTS, Plan},
+    sample,
+};
 
 #[derive(Debug, Clone, PartialEq, Eq, serde::Deserialize)]
 pub(crate) struct SignIn {
@@ -14,8 +17,6 @@ pub(crate) struct SignIn {
     pub(crate) candidate: CandidateId,
     pub(crate) name: String,
     pub(crate) district: String,
-    #[serde(default)]
-    pub(crate) batch: String,
     pub(crate) access_code: String,
 }
 
@@ -36,6 +37,15 @@ pub(crate) fn read(codes: &Path) -> anyhow::Result<Vec<SignIn>> {
         }
     }
     Ok(rows)
+}
+
+/// Reads the sign-ins of the sample's running exam. Returns an empty list if the system lacks the sample.
+pub(crate) fn of_running_exam(plan: &Plan) -> anyhow::Result<Vec<SignIn>> {
+    if plan.sample_mark().exists() {
+        read(&plan.codes())
+    } else {
+        Ok(Vec::new())
+    }
 }
 
 pub(crate) fn of_district<'a>(all: &'a [SignIn], district: &'a str) -> impl Iterator<Item = &'a SignIn> {

@@ -23,10 +23,7 @@ use rand::{RngExt, rngs::StdRng};
 
 use self::hall::Hall;
 use crate::{
-    demo::{
-        plan::Plan,
-        sample::{self, essays},
-    },
+    demo::{plan::Plan, sample},
     teacher::{Client, Given, SittingView, Started, any_response, submission_id},
 };
 
@@ -71,7 +68,7 @@ pub fn start(plan: &Plan, count: usize, tasks: &Tasks) {
 
 /// Starts simulated teachers on a new sample's sitting in the background. They hand in after 3 to 47 minutes.
 pub(crate) fn start_background(plan: &Plan, tasks: &Tasks) -> anyhow::Result<()> {
-    let hall = Hall::open(plan, sample::TODAY)?;
+    let hall = Hall::open(plan)?;
     for index in 0..BACKGROUND_TEACHERS {
         let (hall, stop) = (hall.clone(), tasks.child_token());
         tasks.spawn_brief("simulated-teacher", async move {
@@ -83,27 +80,8 @@ pub(crate) fn start_background(plan: &Plan, tasks: &Tasks) -> anyhow::Result<()>
     Ok(())
 }
 
-/// Has the essay batch of the older sample (`Sample::ByBatch`) sit its paper, without any pauses.
-pub(crate) async fn write_essays(plan: &Plan) -> anyhow::Result<()> {
-    let mut hall = Hall::open(plan, sample::ESSAY)?;
-    let teachers = (0..)
-        .zip(std::iter::from_fn(|| hall.next_client()))
-        .map(async |(seed, mut client)| {
-            if let Some(started) = start_when_possible(&mut client).await? {
-                client
-                    .save_with_retry(&scripted::numbered(essays::answers(seed), &started), RETRY_LIMIT)
-                    .await?;
-                client
-                    .submit_with_retry(&submission_id(&mut rand::make_rng::<StdRng>()), RETRY_LIMIT)
-                    .await?;
-            }
-            anyhow::Ok(())
-        });
-    futures::future::try_join_all(teachers).await.map(drop)
-}
-
 async fn run(plan: Plan, count: usize, tasks: Tasks) -> anyhow::Result<()> {
-    let hall = Hall::open(&plan, sample::TODAY)?;
+    let hall = Hall::open(&plan)?;
     stdout::line(format_args!(
         "{count} simulated teachers now sit the exam, for about two minutes. If you stop before, their exams stay open until their time is over."
     ))?;

@@ -26,9 +26,8 @@ const TO_TRY: [(&str, &str); 8] = [
     ("ctl --help", "all that the board can do on the command line"),
 ];
 
-/// Builds the welcome message. `staff` is the section with the staff's sign-ins, and `sittings` is the output of
-/// `sitting list`.
-pub(crate) fn words(plan: &Plan, staff: &str, sittings: &Value, now_ms: i64) -> anyhow::Result<String> {
+/// Builds the welcome message. `staff` is the section with the staff's sign-ins.
+pub(crate) fn words(plan: &Plan, staff: &str) -> anyhow::Result<String> {
     let mut text = format!("\nPariksha is running. {staff}\n\nCandidates sit the exam at\n\n");
     for node in plan.all_nodes() {
         write!(text, "  {:<13} http://localhost:{}", node.name, node.plain.port())?;
@@ -44,17 +43,7 @@ pub(crate) fn words(plan: &Plan, staff: &str, sittings: &Value, now_ms: i64) -> 
         }
         text.push('\n');
     }
-    if let Some(paper) = paper_of_the_past(sittings, now_ms) {
-        let again = format!(
-            "ctl sitting create --paper {paper} --title Again --opens now --closes +2h --duration 60m --districts all"
-        );
-        writeln!(
-            text,
-            "\nNo sitting is open. Open another one:\n\n  {}",
-            to_type(&plan.data, &again)
-        )?;
-    }
-    let sign_ins = sign_ins::read(&plan.codes())?;
+    let sign_ins = sign_ins::of_running_exam(plan)?;
     if !sign_ins.is_empty() {
         let codes = plan.codes();
         writeln!(text, "\nSome sign-ins (all are in {}):\n", codes.display())?;
@@ -132,7 +121,7 @@ fn portal(plan: &Plan) -> anyhow::Result<String> {
             codes.display()
         )?;
     }
-    if published::unfinished(plan).exists() {
+    if published::is_unfinished(plan) {
         writeln!(
             text,
             "\nThe sample's earlier exams are being sat, marked and published now. That takes about a minute: a line here will say so."
@@ -153,44 +142,4 @@ pub(crate) fn hall(plan: &Plan, sheets: &Value) -> Option<String> {
     Some(format!(
         "\n\nInvigilate a hall in {district}, with any name and today's code:\n\n  http://localhost:{port}/hall  {code}"
     ))
-}
-
-/// Returns the paper to suggest for a new sitting. That is the first sitting's paper, provided that this sitting has
-/// ended and belongs to no exam, and that no sitting is open. An exam's paper cannot be planned again.
-fn paper_of_the_past(sittings: &Value, now_ms: i64) -> Option<&str> {
-    let sittings = sittings.as_array()?;
-    let is_past = |time: &Value| time.as_i64().is_some_and(|time| time <= now_ms);
-    let is_open = |sitting: &Value| is_past(&sitting["opens"]) && !is_past(&sitting["closes"]);
-    sittings.first().filter(|first| {
-        first["exam"].is_null() && is_past(&first["closes"]) && !sittings.iter().any(is_open)
-    })?["paper"]
-        .as_str()
-}
-
-#[cfg(test)]
-mod tests {
-    use serde_json::json;
-
-    use super::*;
-
-    #[test]
-    fn after_the_last_sitting_people_read_how_to_open_another() {
-        let plan = Plan::of_directory("nowhere".as_ref(), 20_000);
-        let sittings =
-            json!([{ "paper": "1v1", "closes": 1_000 }, { "paper": "2v1", "opens": 1_000, "closes": 2_000 }]);
-        let before = words(&plan, "", &sittings, 1_500).unwrap();
-        assert!(!before.contains("sitting create"), "{before}");
-        let after = words(&plan, "", &sittings, 2_000).unwrap();
-        assert!(after.contains("sitting create --paper 1v1"), "{after}");
-        for others in [
-            json!([]),
-            json!([{ "paper": "1v1", "exam": "aptitude", "closes": 1_000 }]),
-        ] {
-            assert!(
-                !words(&plan, "", &others, 2_000)
-                    .unwrap()
-                    .contains("sitting create")
-            );
-        }
-    }
 }

@@ -71,9 +71,6 @@ const KNOWN: [u16; 12] = [19, 27, 12, 22, 16, 30, 21, 9, 25, 19, 14, 23];
 /// The exams' districts, as indexes into [`DISTRICTS`]. Mumbai is left out, because new users cut its line.
 const PLACES: [usize; 2] = [1, 2];
 
-/// The number of candidates per district, counting both [`EXAMS`] together.
-pub(crate) const PER_DISTRICT: usize = EXAMS.len() * KNOWN.len() / PLACES.len();
-
 #[derive(serde::Deserialize)]
 struct Row {
     item: u16,
@@ -96,18 +93,18 @@ impl Exam {
     }
 }
 
-/// Returns the closed exams of this system. The older sample (`Sample::ByBatch`) lacks [`ESSAY`], because it has its
-/// own essay sitting.
-pub(crate) fn closed_exams(plan: &Plan) -> Vec<&'static Exam> {
-    EXAMS
-        .iter()
-        .chain(plan.exams_mark().exists().then_some(&ESSAY))
-        .collect()
+pub(crate) fn closed_exams() -> impl Iterator<Item = &'static Exam> {
+    EXAMS.iter().chain([&ESSAY])
 }
 
 /// Returns the path of the marker file that exists until both exams are on the portal.
 pub(crate) fn unfinished(plan: &Plan) -> PathBuf {
     plan.data.join("publications.unfinished")
+}
+
+/// Returns whether the sample's closed exams have yet to be held and published.
+pub(crate) fn is_unfinished(plan: &Plan) -> bool {
+    plan.sample_mark().exists() && unfinished(plan).exists()
 }
 
 /// Returns the sample paper, with the wrong key for [`DISPUTED`].
@@ -116,12 +113,10 @@ fn paper() -> String {
     super::PAPER.replacen(&row(RIGHT_OPTION.0), &row("A"), 1)
 }
 
-/// Returns the applicants of `exams` as CSV for `candidate import`, with new access codes.
-pub(crate) fn applicants(exams: &[&Exam]) -> String {
+/// Returns the closed exams' applicants as CSV for `candidate import`, with new access codes.
+pub(crate) fn applicants() -> String {
     let mut csv = String::from("number,application,name,district,exam,medium,category,access_code\n");
-    let all = exams
-        .iter()
-        .flat_map(|exam| exam.candidates().map(move |number| (exam, number)));
+    let all = closed_exams().flat_map(|exam| exam.candidates().map(move |number| (exam, number)));
     for (index, (exam, number)) in all.enumerate() {
         let place = PLACES[index % PLACES.len()];
         let (name, district) = (super::name(place, 21 + index / PLACES.len()), DISTRICTS[place].0);

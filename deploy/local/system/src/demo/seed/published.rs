@@ -4,7 +4,7 @@
 
 mod marking;
 
-use std::{fs, path::PathBuf, time::Duration};
+use std::{fs, time::Duration};
 
 use anyhow::{Context, Result, bail, ensure};
 use daemon::{Tasks, stdout};
@@ -27,9 +27,10 @@ use crate::{
     teacher::Client,
 };
 
-/// The officers who close and publish exams. They authenticate with secret files. The sample's other two officers would
-/// need a fresh one-time code for each action, and an authenticator produces one only every 30 seconds.
-const DEPUTIES: [&str; 2] = ["Deputy controller", "Deputy secretary"];
+/// The officers who close the exams, and those who publish them. Each such approval takes a fresh code, and an
+/// authenticator makes one only every 30 seconds. So two pairs share the work, and the user's codes stay unused.
+const CLOSERS: [&str; 2] = ["First deputy", "Second deputy"];
+const PUBLISHERS: [&str; 2] = ["Third deputy", "Fourth deputy"];
 
 /// The number of polls, two minutes in total, to wait for the nodes to deliver all hand-ins.
 const DELIVERY_POLLS_MAX: usize = 480;
@@ -60,16 +61,12 @@ struct Board {
 /// That file also marks the system as having a portal.
 pub(super) fn prepare(plan: &Plan) -> Result<()> {
     fs::write(published::unfinished(plan), "")?;
-    fs::write(
-        plan.portal_codes(),
-        published::applicants(&published::closed_exams(plan)),
-    )
-    .context("the portal's sign-ins cannot be written")
+    fs::write(plan.portal_codes(), published::applicants()).context("the portal's sign-ins cannot be written")
 }
 
 /// Runs the remaining steps in the background, and prints a line when they have finished or failed.
 pub(crate) fn start(plan: &Plan, tasks: &Tasks) {
-    if !published::unfinished(plan).exists() {
+    if !published::is_unfinished(plan) {
         return;
     }
     let (plan, stop) = (plan.clone(), tasks.child_token());
@@ -94,10 +91,8 @@ async fn run(plan: Plan) -> Result<()> {
     };
     board.register().await?;
     board.appoint_deputies().await?;
-    if board.plan.exams_mark().exists() {
-        let sitting = board.hold(&ESSAY).await?;
-        marking::mark_most(&board.plan, sitting).await?;
-    }
+    let sitting = board.hold(&ESSAY).await?;
+    marking::mark_most(&board.plan, sitting).await?;
     for exam in &EXAMS {
         board.hold(exam).await?;
         board
@@ -135,40 +130,23 @@ impl Board {
         Ok(file.to_string_lossy().into_owned())
     }
 
-    fn secret_of(&self, deputy: &str) -> PathBuf {
-        self.plan
-            .data
-            .join(deputy.to_lowercase().replace(' ', "-"))
-            .with_extension("secret")
-    }
-
-    async fn deputies(&self, command: &[&str]) -> Result<()> {
-        for deputy in DEPUTIES {
-            let secret = self.secret_of(deputy);
-            let approval = self
-                .ask(&[command, &["--officer-token", &secret.to_string_lossy()]].concat())
-                .await;
-            if let Err(refusal) = approval {
-                officers::unless_asked(refusal, deputy, &self.ask(&["approval", "list"]).await?)?;
-            }
-        }
-        Ok(())
-    }
-
     async fn wait_for_portal(&self) -> Result<()> {
         self.ask(&["portal", "status", "--wait"]).await.map(drop)
     }
 
     async fn appoint_deputies(&self) -> Result<()> {
-        for deputy in DEPUTIES {
-            if self.find("officer", "name", deputy).await?.is_none() {
-                let secret = self.secret_of(deputy);
-                let _ = fs::remove_file(&secret);
-                let made = self
-                    .ask(&["officer", "secret", &secret.to_string_lossy()])
-                    .await?;
-                let hash = made["secret_hash"].as_str().context("a secret has no hash")?;
-                officers::both(&self.plan, &["officer", "add", deputy, "--secret-hash", hash]).await?;
+        for name in [CLOSERS, PUBLISHERS].concat() {
+            let account = self.find("account", "name", name).await?;
+            if account.is_none() {
+                officers::both(&self.plan, &["account", "add", name, "--roles", "officer"]).await?;
+            }
+            if account.is_none_or(|row| row["active"] != true) {
+                let mut parts = Vec::new();
+                for officer in officers::NAMES {
+                    let part = officers::ask(&self.plan, officer, &["account", "invitation", name]).await?;
+                    parts.push(part["code"].as_str().unwrap_or_default().to_owned());
+                }
+                officers::activate(&self.plan, name, &parts.join(" ")).await?;
             }
         }
         Ok(())
@@ -178,7 +156,7 @@ impl Board {
         let mut is_registered = true;
         let list = self.plan.portal_codes().to_string_lossy().into_owned();
         let mut import = vec!["candidate", "import", &list];
-        for &Exam { name, title, .. } in published::closed_exams(&self.plan) {
+        for &Exam { name, title, .. } in published::closed_exams() {
             import.extend(["--exam", name]);
             let known = self.find("exam", "name", name).await?;
             if known.is_none() {
@@ -230,7 +208,7 @@ impl Board {
             officers::both(&self.plan, &["exam", "rules", exam.name, &rules]).await?;
         }
         self.wait_for_hand_ins(sitting).await?;
-        self.deputies(&["exam", "close", exam.name]).await?;
+        officers::both_with_codes(&self.plan, CLOSERS, &["exam", "close", exam.name]).await?;
         Ok(sitting)
     }
 
@@ -241,7 +219,9 @@ impl Board {
 
     async fn wait_for_hand_ins(&self, sitting: SittingId) -> Result<()> {
         for _ in 0..DELIVERY_POLLS_MAX {
-            if super::have_all_handed_in(&self.ask(&["sitting", "show", &sitting.to_string()]).await?) {
+            let shown = self.ask(&["sitting", "show", &sitting.to_string()]).await?;
+            let is_complete = |row: &Value| row["counts"]["handed_in"] == row["counts"]["expected"];
+            if rows(&shown["districts"]).iter().all(is_complete) {
                 return Ok(());
             }
             tokio::time::sleep(DELIVERY_PAUSE).await;
@@ -254,8 +234,8 @@ impl Board {
         let schedule = self.ask(&["portal", "schedule", exam.name]).await?;
         let known = rows(&schedule).get(number - 1);
         if known.is_none() {
-            self.deputies(&["exam", "publish", exam.name, "--stage", stage])
-                .await?;
+            let publish = ["exam", "publish", exam.name, "--stage", stage];
+            officers::both_with_codes(&self.plan, PUBLISHERS, &publish).await?;
         }
         if known.is_none_or(|row| row["live_at"].is_null()) {
             self.ask(&[&["portal", "schedule", exam.name, &number.to_string()], timing].concat())

@@ -163,7 +163,6 @@ fn sign_ins(slips: &Value) -> Result<Vec<SignIn>> {
             candidate: serde_json::from_value(slip["number"].clone())?,
             name: serde_json::from_value(slip["name"].clone())?,
             district: TRAINING.0.to_owned(),
-            batch: String::new(),
             access_code: serde_json::from_value(slip["access_code"].clone())?,
         })
     };

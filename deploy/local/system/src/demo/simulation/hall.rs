@@ -19,12 +19,8 @@ pub(super) struct Hall {
 }
 
 impl Hall {
-    pub(super) fn open(plan: &Plan, batch: &str) -> anyhow::Result<Self> {
-        let mut all = in_turn(&sign_ins::read(&plan.codes())?);
-        // Only in the older sample (`Sample::ByBatch`) does this file have candidates of several sittings.
-        if all.iter().all(|one| !one.batch.is_empty()) {
-            all.retain(|one| one.batch == batch);
-        }
+    pub(super) fn open(plan: &Plan) -> anyhow::Result<Self> {
+        let all = in_turn(&sign_ins::of_running_exam(plan)?);
         Ok(Self {
             plan: plan.clone(),
             http: Client::http(None)?,
@@ -92,7 +88,6 @@ mod tests {
             candidate: CandidateId(number),
             name: String::new(),
             district: district.to_owned(),
-            batch: String::new(),
             access_code: String::new(),
         });
         let taken: Vec<u32> = in_turn(&all).iter().map(|one| one.candidate.0).collect();

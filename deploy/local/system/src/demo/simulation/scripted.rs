@@ -58,7 +58,7 @@ pub(crate) async fn sit(
 }
 
 /// Numbers `answers` with the attempt's next sequence numbers.
-pub(super) fn numbered(answers: Vec<(ItemNo, Response)>, started: &Started) -> Vec<Given> {
+fn numbered(answers: Vec<(ItemNo, Response)>, started: &Started) -> Vec<Given> {
     let given = |(seq, (item, response))| Given {
         item,
         seq,

@@ -66,10 +66,19 @@ pub async fn enrol(cluster: &Cluster, per_district: usize) -> anyhow::Result<Vec
     register(cluster, EXAM, &applicants(cluster, per_district)).await
 }
 
-/// Creates an exam, and imports its applicants from a list with the columns `number` and `district`. Returns the
-/// sign-ins of the people who are new, in the order of the list.
+/// Creates an exam, and [imports its applicants](import_applicants).
 pub async fn register(cluster: &Cluster, exam: &str, applicants: &str) -> anyhow::Result<Vec<SignIn>> {
     cluster.ctl(&["exam", "create", exam, "--title", exam]).await?;
+    import_applicants(cluster, exam, applicants).await
+}
+
+/// Imports an exam's first applicants from a list with the columns `number` and `district`. Returns the sign-ins of the
+/// people who are new, in the order of the list.
+pub async fn import_applicants(
+    cluster: &Cluster,
+    exam: &str,
+    applicants: &str,
+) -> anyhow::Result<Vec<SignIn>> {
     let list = cluster.file(&format!("{exam}-applicants.csv"), applicants)?;
     let codes = cluster.path(format!("{exam}-codes.csv"));
     let import = [
@@ -150,11 +159,22 @@ pub async fn open_paper(
     paper: &str,
     duration: &str,
 ) -> anyhow::Result<SittingId> {
+    let sitting = plan(cluster, exam, paper, ["now", "+3h", duration]).await?;
+    cluster.ctl(&["paper", "release", paper]).await?;
+    Ok(sitting)
+}
+
+/// Plans a sitting of `exam` in all districts, and does not release its paper. The times are as `sitting create` takes them.
+pub async fn plan(
+    cluster: &Cluster,
+    exam: &str,
+    paper: &str,
+    [opens, closes, duration]: [&str; 3],
+) -> anyhow::Result<SittingId> {
     let create = format!(
-        "sitting create --exam {exam} --paper {paper} --title Morning --opens now --closes +3h --duration {duration}"
+        "sitting create --exam {exam} --paper {paper} --title Morning --opens {opens} --closes {closes} --duration {duration}"
     );
     let mut made = cluster.ctl(&create.split(' ').collect::<Vec<_>>()).await?;
-    cluster.ctl(&["paper", "release", paper]).await?;
     Ok(serde_json::from_value(made["id"].take())?)
 }
 

@@ -25,16 +25,22 @@ impl<'a> Person<'a> {
         }
     }
 
-    /// Two officers from before accounts, who have activated theirs by their own secrets.
+    /// Adds the first two officers, Asha and Balu, and signs them in.
     pub(crate) async fn officers(cluster: &'a Cluster) -> anyhow::Result<[Self; 2]> {
-        let mut officers = ["Asha", "Balu"].map(|name| Self::new(cluster, name));
-        for officer in &mut officers {
-            let added = cluster.ctl(&["officer", "add", officer.name]).await?;
-            let secret = added[1]["token"].as_str().context("a secret")?;
-            cluster.file(&format!("{}.secret", officer.name), secret)?;
-            officer.activate(secret).await?;
-        }
-        Ok(officers)
+        Ok([
+            Self::add(cluster, "Asha", "officer").await?,
+            Self::add(cluster, "Balu", "officer").await?,
+        ])
+    }
+
+    /// Adds and activates an account with the operators' token, which works until there are two officers.
+    async fn add(cluster: &'a Cluster, name: &'a str, roles: &str) -> anyhow::Result<Self> {
+        ops(cluster, &format!("account add {name} --roles {roles}")).await?;
+        let invitation = ops(cluster, &format!("account invitation {name}")).await?;
+        let code = invitation["code"].as_str().context("there is no invitation")?;
+        let mut person = Self::new(cluster, name);
+        person.activate(code).await?;
+        Ok(person)
     }
 
     pub(crate) async fn activate(&mut self, invitation: &str) -> anyhow::Result<()> {
@@ -84,6 +90,12 @@ impl<'a> Person<'a> {
         Ok(serde_json::from_slice(&output.stdout)?)
     }
 
+    /// Returns the authenticator's next code, because the activation has used up the present one.
+    pub(crate) fn fresh_code(&self) -> anyhow::Result<String> {
+        let app = self.app.as_ref().context("an officer has an app")?;
+        Ok(app.generate(app.next_step_current()).to_string())
+    }
+
     pub(crate) fn token(&self) -> anyhow::Result<String> {
         Ok(std::fs::read_to_string(self.cluster.path(self.name))?
             .trim()
@@ -100,16 +112,22 @@ pub(crate) async fn both([first, second]: &[Person<'_>; 2], command: &str) -> an
     Ok(())
 }
 
+/// Both officers close an exam whose sittings are over. It uses up their [fresh codes](Person::fresh_code).
+pub(crate) async fn close(officers: &[Person<'_>; 2], exam: &str) -> anyhow::Result<()> {
+    for officer in officers {
+        let code = officer.fresh_code()?;
+        officer.ctl(&format!("exam close {exam} --code {code}")).await?;
+    }
+    Ok(())
+}
+
 /// The accounts that [`add_holders`] makes.
 pub(crate) const HOLDERS: [&str; 3] = ["chitra", "dev", "esha"];
 
 /// Makes accounts that can hold the shares of a key, and signs them in. There must be no officers yet.
 pub(crate) async fn add_holders(cluster: &Cluster) -> anyhow::Result<()> {
     for name in HOLDERS {
-        ops(cluster, &format!("account add {name} --roles viewer")).await?;
-        let invitation = ops(cluster, &format!("account invitation {name}")).await?;
-        let code = invitation["code"].as_str().context("there is no invitation")?;
-        Person::new(cluster, name).activate(code).await?;
+        Person::add(cluster, name, "viewer").await?;
     }
     Ok(())
 }

@@ -23,7 +23,7 @@ use tests::{
 };
 use zip::{ZipWriter, write::SimpleFileOptions};
 
-use crate::browser;
+use crate::{browser, staff::ops};
 
 /// The kinds that the package in `tests/browser/kinds` has.
 pub(crate) const KINDS: &str = "choice,select,parts,text,order,match,associate,gaps,hottext,hotspot,slider";
@@ -37,13 +37,13 @@ async fn browser_answers_every_kind_with_the_keyboard_alone() -> anyhow::Result<
         .districts(&["pune", "nagpur", "nashik"])
         .start()
         .await?;
-    let sign_ins = crowd::by_batch::enrol(&cluster, 2).await?;
+    let sign_ins = crowd::enrol(&cluster, 2).await?;
     let file = cluster.file("kinds.json", in_two_languages()?)?;
     let imported = cluster
         .ctl(&["paper", "import", &file, "--title", "Every kind"])
         .await?;
     let paper = imported["paper"].as_str().context("a paper")?.to_owned();
-    let sitting = crowd::by_batch::open_paper(&cluster, &paper, "60m").await?;
+    let sitting = crowd::open_paper(&cluster, crowd::EXAM, &paper, "60m").await?;
     crowd::wait_until_startable(&cluster, &sign_ins, sitting).await?;
     let at = |district: &str| {
         let found = sign_ins.iter().find(|one| one.district == district);
@@ -71,6 +71,13 @@ async fn browser_answers_every_kind_with_the_keyboard_alone() -> anyhow::Result<
     let typed = browser::run(&cluster, by_hand, "exam/kinds/typing.mjs", &[]).await?;
     let composed = browser::run(&cluster, in_marathi, "exam/kinds/marathi.mjs", &[]).await?;
     oracle::all_is_delivered(&cluster).await?;
+    // The centre shows answers only in a closed exam, and the closing would wait for those who have not handed in.
+    ops(
+        &cluster,
+        &format!("sitting change {sitting} --cancel --reason Over"),
+    )
+    .await?;
+    cluster.ctl_with_retry(&["exam", "close", crowd::EXAM]).await?;
     let given = is_held(&cluster, &sitting, by_keys, &told).await?;
     ensure!(given.len() >= 10, "the browser answered only {given:?}");
     is_held(&cluster, &sitting, by_keys_in_marathi, &heard).await?;

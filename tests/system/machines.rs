@@ -13,6 +13,7 @@ use tests::{
     exam::Exam,
     folder::copy_folder,
     oracle,
+    portal::sample::ctl,
 };
 
 use crate::care;
@@ -26,8 +27,8 @@ const PACE: Pace = Pace {
 /// People who each sit one exam, with what it is.
 struct Season {
     exam: Arc<Exam>,
-    paper: String,
-    sign_ins: Vec<SignIn>,
+    /// The paper and the candidates of each exam, from `exam-1` on.
+    exams: Vec<(String, Vec<SignIn>)>,
     /// A district whose node is not where it was, and where that is.
     moved: Option<(String, String)>,
     /// Where a node was that serves nobody.
@@ -41,26 +42,26 @@ type Sat = (SittingId, Memories);
 const DISTRICTS: [&str; 5] = ["mumbai", "pune", "nagpur", "nashik", "aurangabad"];
 
 impl Season {
-    async fn prepare(cluster: &Cluster, exams: usize) -> anyhow::Result<Self> {
-        let exam = Arc::new(Exam::made(6));
-        let numbers = (1..=exams).flat_map(|batch| (0..DISTRICTS.len()).map(move |place| (batch, place)));
-        let lines = numbers.map(|(batch, place)| {
-            let (number, district) = (batch * 100 + place, DISTRICTS[place]);
-            format!("{number},Resident {number},R-{number},{district},exam {batch}\n")
-        });
-        let roster = format!("number,name,roll,district,batch\n{}", lines.collect::<String>());
+    async fn prepare(cluster: &Cluster, count: usize) -> anyhow::Result<Self> {
+        let (exam, mut exams) = (Arc::new(Exam::made(6)), Vec::new());
+        for number in 1..=count {
+            let row = |(number, district)| format!("{number},Resident {number},{district}\n");
+            let rows: String = (number * 100..).zip(DISTRICTS).map(row).collect();
+            let (name, list) = (format!("exam-{number}"), format!("number,name,district\n{rows}"));
+            let paper = crowd::import_paper(cluster, &format!("{name}.csv"), &exam.csv).await?;
+            exams.push((paper, crowd::register(cluster, &name, &list).await?));
+        }
         Ok(Self {
-            sign_ins: crowd::by_batch::enrol_roster(cluster, roster).await?,
-            paper: crowd::import_paper(cluster, "paper.csv", &exam.csv).await?,
+            exams,
             exam,
             moved: None,
             retired: None,
         })
     }
 
-    /// The batch's exam is planned, sat and judged.
-    async fn is_sat(&self, cluster: &Cluster, batch: usize, after: &str) -> anyhow::Result<()> {
-        let sat = self.sit(cluster, batch, after).await?;
+    /// The exam with this number is planned, sat and judged.
+    async fn is_sat(&self, cluster: &Cluster, number: usize, after: &str) -> anyhow::Result<()> {
+        let sat = self.sit(cluster, number, after).await?;
         self.judge(cluster, &sat, after).await
     }
 
@@ -73,29 +74,22 @@ impl Season {
         Ok(())
     }
 
-    async fn sit(&self, cluster: &Cluster, batch: usize, after: &str) -> anyhow::Result<Sat> {
-        let name = format!("exam {batch}");
-        let plan = crowd::by_batch::Plan {
-            title: after,
-            batch: &name,
-            ..crowd::by_batch::Plan::default()
-        };
+    async fn sit(&self, cluster: &Cluster, number: usize, after: &str) -> anyhow::Result<Sat> {
+        let (name, (paper, sign_ins)) = (format!("exam-{number}"), &self.exams[number - 1]);
+        let create = format!(
+            "sitting create --exam {name} --paper {paper} --title Morning --opens now --closes +3h --duration 60m"
+        );
         // Coordinators that have just started name their last leader before it leads again. A command may then fail and still take effect.
         let sitting = until(&name, async || {
             let listed = cluster.ctl(&["sitting", "list"]).await?;
             let mut all = listed.as_array().into_iter().flatten();
-            match all.find(|one| one["batch"] == name) {
+            match all.find(|one| one["exam"] == name) {
                 Some(planned) => Ok(serde_json::from_value(planned["id"].clone())?),
-                None => plan.make(cluster, &self.paper).await,
+                None => Ok(serde_json::from_value(ctl(cluster, &create).await?["id"].take())?),
             }
         })
         .await?;
-        until("the release", async || {
-            cluster.ctl(&["paper", "release", &self.paper]).await
-        })
-        .await?;
-        let theirs = |one: &&SignIn| one.candidate.0 as usize / 100 == batch;
-        let sign_ins: Vec<SignIn> = self.sign_ins.iter().filter(theirs).cloned().collect();
+        cluster.ctl_with_retry(&["paper", "release", paper]).await?;
         let sat = sign_ins.iter().map(|sign_in| async {
             let nodes = match &self.moved {
                 Some((district, url)) if *district == sign_in.district => vec![url.clone()],
@@ -368,6 +362,7 @@ async fn exams_go_on_whatever_becomes_of_the_machines() -> anyhow::Result<()> {
     let after = "all coordinators moved at once";
     let moved = season.sit(&cluster, 6, after).await?;
     season.judge(&cluster, &moved, after).await?;
+    ctl(&cluster, "exam close exam-6 --out @exam-6").await?;
 
     for place in &places {
         cluster.kill(&place.name).await?;
@@ -379,8 +374,9 @@ async fn exams_go_on_whatever_becomes_of_the_machines() -> anyhow::Result<()> {
     let after = "two coordinators of three were lost";
     let survived = season.sit(&cluster, 7, after).await?;
     season.judge(&cluster, &survived, after).await?;
+    ctl(&cluster, "exam close exam-7 --out @exam-7").await?;
 
-    // The copy lacks those two exams, and was made at other addresses.
+    // The copy lacks the sittings and closings of those two exams, and was made at other addresses.
     for place in &places {
         cluster.kill(&place.name).await?;
         fs::remove_dir_all(&place.data)?;
@@ -388,8 +384,8 @@ async fn exams_go_on_whatever_becomes_of_the_machines() -> anyhow::Result<()> {
     copy_folder(&backup, &places[0].data)?;
     move_back(&cluster, &places[0])?;
     one_makes_the_centre_again(&mut cluster).await?;
-    comes_back(&cluster, moved.0).await?;
-    comes_back(&cluster, survived.0).await?;
+    comes_back(&cluster, moved.0, "exam-6").await?;
+    comes_back(&cluster, survived.0, "exam-7").await?;
     let after = "the main server was put back from a copy";
     season.is_sat(&cluster, 8, after).await?;
     season.judge(&cluster, &moved, after).await?;
@@ -436,8 +432,8 @@ async fn two_lost_coordinators_are_refused(cluster: &Cluster) -> anyhow::Result<
     refuses(&nodes[1]).await
 }
 
-/// The nodes have the sitting still.
-async fn comes_back(cluster: &Cluster, lost: SittingId) -> anyhow::Result<()> {
+/// The nodes have the sitting still, and the observer has the closing.
+async fn comes_back(cluster: &Cluster, lost: SittingId, exam: &str) -> anyhow::Result<()> {
     let number = lost.to_string();
     eventually("the nodes show the lost sitting", PATIENCE, || async {
         let listed = cluster.ctl(&["sitting", "lost"]).await;
@@ -451,5 +447,10 @@ async fn comes_back(cluster: &Cluster, lost: SittingId) -> anyhow::Result<()> {
     ensure!(status["alarms"].to_string().contains("take-back"), "{status}");
     let again = cluster.ctl(&["sitting", "take-back", &number]).await?;
     ensure!(again["id"] == lost.0, "{again}");
-    Ok(())
+    cluster
+        .ctl(&["paper", "release", again["paper"].as_str().context("a paper")?])
+        .await?;
+    ctl(cluster, &format!("exam take-back {exam} @{exam}"))
+        .await
+        .map(drop)
 }

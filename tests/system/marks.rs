@@ -1,7 +1,7 @@
 //! What is right gets its marks, however it was typed and however shares are written; and a corrected key means the choice that the
-//! board's own file has, shows whose marks it changes, and changes none before somebody scores anew.
+//! board's own file has, shows whose marks it changes, and changes none that were published.
 
-use std::{collections::BTreeMap, fs, process::Stdio};
+use std::{fs, process::Stdio};
 
 use anyhow::{Context, ensure};
 use base64::{Engine as _, prelude::BASE64_STANDARD};
@@ -11,7 +11,7 @@ use protocol::{
     response::Response,
 };
 use rand::{SeedableRng, rngs::StdRng};
-use serde_json::{Value, json};
+use serde_json::json;
 use tests::{
     cluster::{Cluster, EVICT_EARLY, PATIENCE, eventually},
     crowd::{self, RETRY_LIMIT, SignIn},
@@ -19,10 +19,7 @@ use tests::{
 };
 use tokio::io::AsyncWriteExt;
 
-const ROSTER: &str = "number,name,district,batch\n\
-    1,Resident of Kurla,mumbai,written\n2,Resident of Dadar,mumbai,written\n\
-    3,Resident of Malad,mumbai,qti\n4,Resident of Bandra,mumbai,qti\n\
-    5,Resident of Worli,mumbai,essay\n";
+use crate::staff::{ops, refused, rows};
 
 const WRITTEN: &str = "item,section,minimum,kind,marks,penalty,key,stem,a,b,c,d\n\
     1,Words,,text,2,0,कॉलेज,What is it called?,,,,\n\
@@ -40,21 +37,23 @@ const QTI: &str = "<assessmentItem xmlns='http://www.imsglobal.org/xsd/imsqti_v2
     <simpleChoice identifier='Y'>Godavari</simpleChoice><simpleChoice identifier='Z'>Krishna</simpleChoice></choiceInteraction></itemBody>\
     <responseProcessing template='http://www.imsglobal.org/question/qti_v2p1/rptemplates/match_correct'/></assessmentItem>";
 
+/// Opens an exam that is named after its paper's file, for the candidates with these numbers.
 async fn opened(
     cluster: &Cluster,
     name: &str,
     file: &str,
-    batch: &str,
-) -> anyhow::Result<(String, SittingId)> {
+    numbers: &[u32],
+) -> anyhow::Result<(String, SittingId, Vec<SignIn>)> {
+    let (exam, _) = name.split_once('.').context("a file has an extension")?;
+    let rows: Vec<_> = numbers
+        .iter()
+        .map(|number| format!("{number},Resident {number},mumbai\n"))
+        .collect();
+    let sign_ins =
+        crowd::register(cluster, exam, &format!("number,name,district\n{}", rows.concat())).await?;
     let paper = crowd::import_paper(cluster, name, file).await?;
-    let plan = crowd::by_batch::Plan {
-        title: batch,
-        districts: "mumbai",
-        batch,
-        ..crowd::by_batch::Plan::default()
-    };
-    let sitting = plan.open(cluster, &paper).await?;
-    Ok((paper, sitting))
+    let sitting = crowd::open_paper(cluster, exam, &paper, "60m").await?;
+    Ok((paper, sitting, sign_ins))
 }
 
 /// Signs in and begins; `answers` is told the option that has a text.
@@ -100,25 +99,17 @@ async fn sits(
     Ok(())
 }
 
-async fn totals(cluster: &Cluster, sitting: SittingId) -> anyhow::Result<BTreeMap<u64, (String, String)>> {
-    let results = cluster.ctl(&["result", "export", &sitting.to_string()]).await?;
-    let text = |row: &Value, name: &str| row[name].as_str().unwrap_or_default().to_owned();
-    let rows = results.as_array().context("results")?.iter();
-    let row = |row: &Value| {
-        Some((
-            row["candidate"].as_u64()?,
-            (text(row, "total"), text(row, "below_minimum")),
-        ))
-    };
-    Ok(rows.filter_map(row).collect())
+/// Returns one column of an exam's results, in the order of the candidates' numbers.
+async fn column(cluster: &Cluster, exam: &str, flags: &[&str], name: &str) -> anyhow::Result<Vec<String>> {
+    let rows = oracle::results(cluster, exam, flags).await?;
+    Ok(rows.iter().map(|row| row[name].clone()).collect())
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn what_is_right_gets_its_marks_and_a_corrected_key_means_the_boards_own_file() -> anyhow::Result<()> {
     let mut cluster = Cluster::builder().settings(&EVICT_EARLY).start().await?;
-    let sign_ins = crowd::by_batch::enrol_roster(&cluster, ROSTER.to_owned()).await?;
-    let (paper, written) = opened(&cluster, "written.csv", WRITTEN, "written").await?;
-    let (river, qti) = opened(&cluster, "river.xml", QTI, "qti").await?;
+    let (paper, written, sign_ins) = opened(&cluster, "written.csv", WRITTEN, &[1, 2]).await?;
+    let (river, qti, choosers) = opened(&cluster, "river.xml", QTI, &[3, 4]).await?;
     let text = |text: &str| Response::Text(text.to_owned());
     let parts = |options: &[OptionId]| Response::Choices(options.iter().copied().collect());
     sits(&cluster, &sign_ins[0], written, &paper, |option| {
@@ -133,30 +124,20 @@ async fn what_is_right_gets_its_marks_and_a_corrected_key_means_the_boards_own_f
         typed.into_iter().map(text).chain([chosen]).collect()
     })
     .await?;
-    for (sign_in, river_name) in [(&sign_ins[2], "Mula"), (&sign_ins[3], "Tapi")] {
+    for (sign_in, river_name) in choosers.iter().zip(["Mula", "Tapi"]) {
         sits(&cluster, sign_in, qti, &river, |option| {
             vec![Response::Choice(option(river_name))]
         })
         .await?;
     }
     oracle::all_is_delivered(&cluster).await?;
-    for sitting in [written, qti] {
-        cluster.ctl(&["result", "score", &sitting.to_string()]).await?;
-    }
-    let told = |total: &str, below: &str| (total.to_owned(), below.to_owned());
-    let first = totals(&cluster, written).await?;
-    ensure!(
-        first == [(1, told("7", "")), (2, told("2", "Parts"))].into(),
-        "{first:?}"
-    );
-    let before = totals(&cluster, qti).await?;
-    ensure!(
-        before == [(3, told("1", "")), (4, told("0", ""))].into(),
-        "{before:?}"
-    );
+    oracle::close(&cluster, written).await?;
+    assert_eq!(column(&cluster, "written", &[], "total").await?, ["7", "2"]);
+    let remarks = column(&cluster, "written", &[], "remark").await?;
+    assert_eq!(remarks, ["", "below the minimum in Parts"]);
 
-    corrected(&cluster, &river, qti, before).await?;
-    filled_in_marks_stay(&cluster, &sign_ins[4]).await?;
+    corrected(&cluster, &river, qti).await?;
+    filled_in_marks_stay(&cluster).await?;
     somebody_takes_time_to_agree(&mut cluster, &river).await
 }
 
@@ -190,54 +171,45 @@ async fn somebody_takes_time_to_agree(cluster: &mut Cluster, paper: &str) -> any
 }
 
 /// `B` is the second choice of the board's file, whatever order candidates saw.
-async fn corrected(
-    cluster: &Cluster,
-    river: &str,
-    qti: SittingId,
-    before: BTreeMap<u64, (String, String)>,
-) -> anyhow::Result<()> {
-    let correction = cluster.file("correction.csv", "item,key\n1,B\n")?;
-    let preview = cluster
-        .ctl(&["paper", "key", "correct", river, &correction, "--dry-run"])
-        .await?;
-    // The sitting is open, and whether a file changes anything would tell what is right.
-    let change = &preview["changes"][0];
-    ensure!(
-        change["before"] == "not shown before the paper's last sitting is over"
-            && preview["sittings"] == json!([]),
-        "{preview}"
+async fn corrected(cluster: &Cluster, river: &str, qti: SittingId) -> anyhow::Result<()> {
+    let correct = format!(
+        "paper key correct {river} {}",
+        cluster.file("correction.csv", "item,key\n1,B\n")?
     );
-    let corrected = cluster
-        .ctl(&["paper", "key", "correct", river, &correction])
-        .await?;
-    ensure!(corrected["key_version"] == 2, "{corrected}");
-    ensure!(
-        totals(cluster, qti).await? == before,
-        "published marks stay until somebody scores anew"
-    );
-    let scored = cluster.ctl(&["result", "score", &qti.to_string()]).await?;
-    ensure!(scored["changed"] == 2, "{scored}");
-    ensure!(
-        scored["changes"][1]["why"]
-            .as_str()
-            .is_some_and(|why| why.contains("version 2")),
-        "{scored}"
-    );
-    let totals: Vec<String> = totals(cluster, qti)
-        .await?
-        .into_values()
-        .map(|one| one.0)
+    let dry_run = format!("{correct} --dry-run");
+    // Whether a file changes anything would tell what is right.
+    refused(ops(cluster, &dry_run).await, "stays sealed")?;
+    oracle::close(cluster, qti).await?;
+    let set = cluster.path("publication");
+    ops(
+        cluster,
+        &format!("exam publish river --stage final --out {}", set.display()),
+    )
+    .await?;
+
+    let preview = ops(cluster, &dry_run).await?;
+    let changes = rows(&preview["sittings"][0]["candidates"]);
+    let changes: Vec<_> = changes
+        .map(|one| json!([one["candidate"], one["from"], one["to"]]))
         .collect();
-    ensure!(totals == ["0", "1"], "{totals:?}");
+    assert_eq!(changes, [json!([3, "1", "0"]), json!([4, "0", "1"])], "{preview}");
+    let corrected = ops(cluster, &correct).await?;
+    ensure!(corrected["key_version"] == 2, "{corrected}");
+    assert_eq!(
+        column(cluster, "river", &["--publication", "1"], "total").await?,
+        ["1", "0"]
+    );
+    assert_eq!(column(cluster, "river", &[], "total").await?, ["0", "1"]);
     Ok(())
 }
 
 /// A marker exports once more over the file that they filled in; and marks twice, with their name typed in two ways.
-async fn filled_in_marks_stay(cluster: &Cluster, sign_in: &SignIn) -> anyhow::Result<()> {
-    let (paper, essay) = opened(cluster, "essay.gift", "Why? {}", "essay").await?;
+async fn filled_in_marks_stay(cluster: &Cluster) -> anyhow::Result<()> {
+    let (paper, essay, sign_ins) = opened(cluster, "essay.gift", "Why? {}", &[5]).await?;
     let text = Response::Text("Because.".to_owned());
-    sits(cluster, sign_in, essay, &paper, |_| vec![text.clone()]).await?;
+    sits(cluster, &sign_ins[0], essay, &paper, |_| vec![text.clone()]).await?;
     oracle::all_is_delivered(cluster).await?;
+    oracle::close(cluster, essay).await?;
     let (sitting, path) = (essay.to_string(), cluster.path("asha.csv"));
     let file = path.to_string_lossy().into_owned();
     let export = [

@@ -1,4 +1,4 @@
-//! Needs go from an office's roster to the invigilator and into the record of the exam, and not to monitoring.
+//! Needs go from an office's list to the invigilator and into the record of the exam, and not to monitoring.
 
 use anyhow::ensure;
 use local::demo::plan::NodePlan;
@@ -11,7 +11,9 @@ use tests::{
     oracle,
 };
 
-const ROSTER: &str = "Candidate No.,नाव,जिल्हा,दिव्यांग,सवलती\n\
+use crate::staff::rows;
+
+const APPLICANTS: &str = "number,नाव,district,दिव्यांग,सवलती\n\
     1,Asha,mumbai,होय,लेखनिक व मोठी अक्षरे\n2,Ravi,mumbai,नाही,-\n3,Ila,pune,,Screen reader\n4,Om,mumbai,,\n";
 
 /// Waits until `pariksha-node status` says this; gives all that it says.
@@ -50,16 +52,18 @@ async fn are_recorded(cluster: &Cluster, sitting: &str, wanted: &Value) -> anyho
     .await
 }
 
-async fn import(cluster: &Cluster, roster: &str) -> anyhow::Result<Value> {
-    let file = cluster.file("change.csv", roster)?;
-    cluster.ctl(&["roster", "import", &file]).await
+async fn import(cluster: &Cluster, list: &str) -> anyhow::Result<Value> {
+    let file = cluster.file("change.csv", list)?;
+    cluster
+        .ctl(&["candidate", "import", &file, "--exam", crowd::EXAM])
+        .await
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn needs_reach_the_invigilator_alone_and_stay_in_the_record() -> anyhow::Result<()> {
     let cluster = Cluster::builder().districts(&["mumbai", "pune"]).start().await?;
-    let sign_ins = crowd::by_batch::enrol_roster(&cluster, ROSTER.into()).await?;
-    let sitting = crowd::by_batch::open_sitting(&cluster, &Exam::made(3), "60m").await?;
+    let sign_ins = crowd::register(&cluster, crowd::EXAM, APPLICANTS).await?;
+    let sitting = crowd::open_sitting(&cluster, &Exam::made(3), "60m").await?;
     crowd::wait_until_startable(&cluster, &sign_ins, sitting).await?;
     let mut clients = Vec::new();
     for sign_in in &sign_ins[..2] {
@@ -82,14 +86,17 @@ async fn needs_reach_the_invigilator_alone_and_stay_in_the_record() -> anyhow::R
         ensure!(answer.status() == StatusCode::FORBIDDEN);
     }
 
-    // Asha has handed in when the roster changes; Ravi still sits.
+    // Asha has handed in when the list changes; Ravi still sits.
     clients[0].submit_with_retry(&"1".repeat(32), RETRY_LIMIT).await?;
     for node in &nodes {
         says(&cluster, node, "1 not named here").await?;
     }
     let done = import(&cluster, "number,disability,needs\n1,no,reader\n2,no,contrast\n").await?;
-    let change = json!({ "column": "needs", "before": "scribe, letters", "after": "reader" });
-    ensure!(done["changed"][0]["fields"][0] == change, "{done}");
+    let change = json!({ "field": "needs", "old": "scribe, letters", "new": "reader" });
+    ensure!(
+        rows(&done["exams"][0]["examples"][0]["changes"]).any(|one| *one == change),
+        "{done}"
+    );
     let as_sat = json!([["time", "scribe", "letters"], ["contrast"]]);
     are_recorded(&cluster, &sitting.to_string(), &as_sat).await?;
     import(&cluster, "number,needs\n1,\n2,\n").await?;

@@ -5,16 +5,20 @@ use std::{process::Output, sync::Arc, time::Duration};
 
 use anyhow::{Context, ensure};
 use local::demo::{plan::NodePlan, relay::Line};
+use protocol::ids::SittingId;
 use serde_json::{Value, json};
 use tests::{
     binary::pariksha,
     cluster::{Cluster, PATIENCE, eventually},
-    crowd::{self, Pace, SignIn, by_batch::Plan},
+    crowd::{self, Pace},
     exam::Exam,
     oracle,
 };
 
-use crate::{release::Officers, unlock};
+use crate::{
+    staff::{self, ops},
+    unlock,
+};
 
 const DISTRICT: &str = "mumbai";
 const CANDIDATES: usize = 20;
@@ -23,7 +27,6 @@ const ITEMS: usize = 20;
 /// The centre, and the district's two nodes.
 struct Scene {
     cluster: Cluster,
-    officers: Officers,
     nodes: [NodePlan; 2],
 }
 
@@ -52,6 +55,14 @@ async fn imports(node: &NodePlan, file: &str, words: &[&str]) -> anyhow::Result<
         "{words:?} in: {said}"
     );
     Ok(())
+}
+
+/// Plans a sitting in the district, and leaves its paper sealed.
+async fn plan(cluster: &Cluster, exam: &str, paper: &str, opens: &str) -> anyhow::Result<SittingId> {
+    let create = format!(
+        "sitting create --exam {exam} --paper {paper} --title Morning --opens {opens} --closes +3h --duration 60m --districts {DISTRICT}"
+    );
+    Ok(serde_json::from_value(ops(cluster, &create).await?["id"].take())?)
 }
 
 impl Scene {
@@ -178,21 +189,13 @@ impl Scene {
     }
 
     /// A second paper is released, and then withdrawn. No shares are dealt for it.
-    async fn later_bundles_count_and_older_ones_do_not(
-        &self,
-        one: &SignIn,
-        first: &str,
-    ) -> anyhow::Result<()> {
+    async fn later_bundles_count_and_older_ones_do_not(&self, first: &str) -> anyhow::Result<()> {
         let (cluster, [here, there]) = (&self.cluster, &self.nodes);
         let paper = crowd::import_paper(cluster, "second.csv", &Exam::made(3).csv).await?;
-        let later = Plan {
-            opens: "+12h",
-            closes: "+2h",
-            districts: DISTRICT,
-            ..Plan::default()
-        };
-        let sitting = later.make(cluster, &paper).await?;
-        self.officers.both(cluster, &["paper", "release", &paper]).await?;
+        let applicant = format!("number,name,district\n1,Asha Patil,{DISTRICT}\n");
+        let one = &crowd::register(cluster, "later", &applicant).await?[0];
+        let sitting = plan(cluster, "later", &paper, "+12h").await?;
+        cluster.ctl(&["paper", "release", &paper]).await?;
         let released = self.bundle(DISTRICT, "released.bundle").await?;
         imports(here, &released, &["Imported.", "(released 1, withdrawn 0)"]).await?;
         self.both_show("/feed/released", json!(2)).await?;
@@ -203,7 +206,7 @@ impl Scene {
         .await?;
 
         let withdraw = ["paper", "withdraw", &paper, "--reason", "leaked"];
-        self.officers.both(cluster, &withdraw).await?;
+        cluster.ctl(&withdraw).await?;
         let withdrawn = self.bundle(DISTRICT, "withdrawn.bundle").await?;
         imports(there, &withdrawn, &["Imported.", "(released 0, withdrawn 1)"]).await?;
         self.both_show("/feed/withdrawn", json!(1)).await?;
@@ -215,9 +218,7 @@ impl Scene {
         self.both_show("/wan/state", json!("cut")).await?;
 
         // The line comes at last, and brings what no bundle has.
-        self.officers
-            .both(cluster, &["paper", "withdraw", "1v1", "--reason", "over"])
-            .await?;
+        ops(cluster, "paper withdraw 1v1 --reason over").await?;
         cluster.wan(DISTRICT, Line::Whole).await?;
         self.both_show("/feed/withdrawn", json!(2)).await?;
         imports(here, &withdrawn, &["something newer. Nothing has changed."]).await?;
@@ -238,15 +239,13 @@ async fn a_district_without_a_line_holds_a_whole_exam() -> anyhow::Result<()> {
             .ctl(&["node", "remove", &node.name, "--undelivered"])
             .await?;
     }
-    let mut sign_ins = crowd::by_batch::enrol(&cluster, CANDIDATES).await?;
-    sign_ins.retain(|one| one.district == DISTRICT);
-    crate::staff::add_holders(&cluster).await?;
-    let officers = Officers::add(&cluster).await?;
-    let scene = Scene {
-        cluster,
-        officers,
-        nodes,
-    };
+    let applicants = crowd::applicants(&cluster, CANDIDATES);
+    let applicants: String = applicants
+        .split_inclusive('\n')
+        .filter(|line| !line.contains(",pune,"))
+        .collect();
+    let sign_ins = crowd::register(&cluster, crowd::EXAM, &applicants).await?;
+    let scene = Scene { cluster, nodes };
     let (cluster, [first, second]) = (&scene.cluster, &scene.nodes);
     scene.join_anew(first).await?;
     let too_early = scene.bundle(DISTRICT, "early.bundle").await?;
@@ -254,9 +253,9 @@ async fn a_district_without_a_line_holds_a_whole_exam() -> anyhow::Result<()> {
 
     let exam = Arc::new(Exam::made(ITEMS));
     let paper = crowd::import_paper(cluster, "paper.csv", &exam.csv).await?;
-    let sitting = Plan::default().make(cluster, &paper).await?;
+    let sitting = plan(cluster, crowd::EXAM, &paper, "now").await?;
     let bundle = scene.bundle(DISTRICT, "mumbai.bundle").await?;
-    let shares = unlock::deal(cluster, &scene.officers, "shares").await?;
+    let shares = staff::deal_shares(cluster, &paper).await?;
     scene.switch_on(second).await?;
     scene.wrong_files_change_nothing(&bundle, &too_early).await?;
     scene.the_bundle_reaches_both(&bundle).await?;
@@ -277,7 +276,5 @@ async fn a_district_without_a_line_holds_a_whole_exam() -> anyhow::Result<()> {
         counts.scores == CANDIDATES && counts.acknowledged >= CANDIDATES * ITEMS,
         "{counts}"
     );
-    scene
-        .later_bundles_count_and_older_ones_do_not(&sign_ins[0], &bundle)
-        .await
+    scene.later_bundles_count_and_older_ones_do_not(&bundle).await
 }

@@ -278,7 +278,7 @@ async fn it_stands(portal: &Portal, certificate: &MyCertificate) -> Result<()> {
     Ok(())
 }
 
-/// Somebody new sits it. Then a roster for no exam is imported, which has her too.
+/// Somebody new sits it. Then a list for a later exam is imported, which has Asha too.
 async fn another_exam_follows(cluster: &Cluster, portal: &Portal, asha: &SignIn) -> Result<()> {
     let applicants = "number,name,district\n6,Lata Shinde,pune\n";
     let lata = sample::register(cluster, "next", "The next test", applicants).await?;
@@ -287,12 +287,11 @@ async fn another_exam_follows(cluster: &Cluster, portal: &Portal, asha: &SignIn)
     sample::sit(cluster, &lata[0], sitting, &[1]).await?;
     sample::close(cluster, "next").await?;
     sample::publish(cluster, "next", "final").await?;
-    let roster = format!(
+    let later = format!(
         "number,name,district\n1,{},pune\n7,Gauri Naik,pune\n",
         PEOPLE[0].0
     );
-    cluster.file("later.csv", roster)?;
-    ctl(cluster, "roster import @later.csv --codes @later-codes.csv").await?;
+    sample::register(cluster, "later", "A later test", &later).await?;
     sample::show(cluster, "next", 1, "").await?;
 
     for (sign_in, exam) in [(asha, "tet"), (&lata[0], "next")] {

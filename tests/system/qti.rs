@@ -34,7 +34,7 @@ const LEFT_OUT: u32 = 12;
 #[tokio::test(flavor = "multi_thread")]
 async fn a_qti_package_is_sat_by_fifty_candidates_and_scored_as_its_rules_say() -> anyhow::Result<()> {
     let cluster = Cluster::start().await?;
-    let sign_ins = crowd::by_batch::enrol(&cluster, CANDIDATES).await?;
+    let sign_ins = crowd::enrol(&cluster, CANDIDATES).await?;
     let file = cluster.path("package.zip");
     std::fs::write(&file, package::zip()?)?;
     let imported = cluster
@@ -42,7 +42,7 @@ async fn a_qti_package_is_sat_by_fifty_candidates_and_scored_as_its_rules_say() 
         .await?;
     ensure!(imported["items"] == QUESTIONS.len(), "{imported}");
     let paper = imported["paper"].as_str().context("a paper")?.to_owned();
-    let sitting = crowd::by_batch::open_paper(&cluster, &paper, "60m").await?;
+    let sitting = crowd::open_paper(&cluster, crowd::EXAM, &paper, "60m").await?;
     crowd::wait_until_startable(&cluster, &sign_ins, sitting).await?;
 
     let sat = sign_ins.iter().map(|sign_in| sit(&cluster, sign_in, sitting));
@@ -52,26 +52,16 @@ async fn a_qti_package_is_sat_by_fifty_candidates_and_scored_as_its_rules_say() 
     ensure!(different.len() > 10, "only {} different totals", different.len());
 
     oracle::all_is_delivered(&cluster).await?;
-    let number = sitting.to_string();
-    let scored = cluster.ctl(&["result", "score", &number]).await?;
-    ensure!(scored["scored"] == expected.len(), "{scored}");
-    let results = cluster.ctl(&["result", "export", &number]).await?;
-    let results = results.as_array().context("results are a list")?;
+    oracle::close(&cluster, sitting).await?;
+    let results = oracle::results(&cluster, crowd::EXAM, &[]).await?;
     ensure!(results.len() == expected.len(), "{} results", results.len());
     let max: Decimal = QUESTIONS.iter().map(package::Question::max).sum();
     for row in results {
-        let candidate = row["candidate"].as_u64().context("a number")?;
-        let total: Decimal = row["total"].as_str().context("a total")?.parse()?;
+        let total = expected[&row["number"].parse()?];
         ensure!(
-            total == expected[&candidate],
-            "candidate {candidate}: {total}, not {}",
-            expected[&candidate]
+            row["total"].parse() == Ok(total) && row["max"].parse() == Ok(max) && row["status"] == "scored",
+            "{row:?}, not {total} of {max}"
         );
-        ensure!(
-            row["max"].as_str().context("a maximum")?.parse() == Ok(max),
-            "{row}, not {max}"
-        );
-        ensure!(row["review"] == 0, "{row}");
     }
     println!(
         "{} candidates, {} items, {} different totals of {max}",

@@ -16,77 +16,48 @@ use tests::{
 };
 use tokio::time::Instant;
 
+use crate::staff::{Person, ops, refused};
+
 /// Releases that are timed.
 const RUNS: usize = 8;
 /// What docs/guides/release.md promises. The median is held to it.
 const PROMISED: Duration = Duration::from_secs(2);
 
-/// Two officers, each with a file that holds their token.
-pub(crate) struct Officers {
-    asha: String,
-    vikram: String,
+type Officers<'a> = [Person<'a>; 2];
+
+/// One after the other says yes. Returns the time at which the second began to.
+async fn both([first, second]: &Officers<'_>, command: &str) -> anyhow::Result<Instant> {
+    let asked = first.ctl(command).await?;
+    anyhow::ensure!(asked["done"] == false, "{asked}");
+    let begun = Instant::now();
+    let approved = second.ctl(command).await?;
+    anyhow::ensure!(approved["done"] == true, "{approved}");
+    Ok(begun)
 }
 
-impl Officers {
-    /// Registers the officers at the centre.
-    pub(crate) async fn add(cluster: &Cluster) -> anyhow::Result<Self> {
-        let mut files = Vec::new();
-        for name in ["Asha", "Vikram"] {
-            let answer = cluster.ctl(&["officer", "add", name]).await?;
-            let token = answer[1]["token"].as_str().context("the token is shown once")?;
-            files.push(cluster.file(&format!("{name}.token"), token)?);
-        }
-        let listed = cluster.ctl(&["officer", "list"]).await?.to_string();
-        anyhow::ensure!(!listed.contains("pkof1"), "{listed}");
-        let [asha, vikram] = <[String; 2]>::try_from(files).map_err(|_| anyhow::anyhow!("two"))?;
-        Ok(Self { asha, vikram })
+/// Creates so many exams, from `exam-0` on. All have the same candidate in each district.
+async fn enrol(cluster: &Cluster, exams: usize) -> anyhow::Result<Vec<SignIn>> {
+    let applicants = crowd::applicants(cluster, 1);
+    let sign_ins = crowd::register(cluster, "exam-0", &applicants).await?;
+    for number in 1..exams {
+        crowd::register(cluster, &format!("exam-{number}"), &applicants).await?;
     }
-
-    /// One after the other says yes; gives the second answer and when it was asked for.
-    pub(crate) async fn both(&self, cluster: &Cluster, words: &[&str]) -> anyhow::Result<(Value, Instant)> {
-        let first = cluster
-            .ctl(&[words, &["--officer-token", &self.asha]].concat())
-            .await?;
-        anyhow::ensure!(first.to_string().contains("\"done\":false"), "{first}");
-        let begun = Instant::now();
-        let second = cluster
-            .ctl(&[words, &["--officer-token", &self.vikram]].concat())
-            .await?;
-        anyhow::ensure!(second.to_string().contains("\"done\":true"), "{second}");
-        Ok((second, begun))
-    }
+    Ok(sign_ins)
 }
 
-/// Publishes a paper and plans a sitting of it some hours from now, after the others'; gives the paper's name.
-async fn planned(cluster: &Cluster, number: usize, more: &[&str]) -> anyhow::Result<(String, SittingId)> {
-    let csv = cluster.file(&format!("paper-{number}.csv"), Exam::made(3).csv)?;
-    let title = format!("Paper {number}");
-    let imported = cluster.ctl(&["paper", "import", &csv, "--title", &title]).await?;
-    let paper = imported["paper"].as_str().context("a paper")?.to_owned();
+/// Imports a paper for the exam with this number, and plans its sitting after those of the exams before it.
+async fn planned(cluster: &Cluster, number: usize, flags: &str) -> anyhow::Result<(String, SittingId)> {
+    let paper = crowd::import_paper(cluster, &format!("paper-{number}.csv"), &Exam::made(3).csv).await?;
     let opens = if number == 0 {
         "now".to_owned()
     } else {
-        format!("+{}h", number * 2)
+        format!("+{}h", number * 3)
     };
-    let words = [
-        "sitting",
-        "create",
-        "--paper",
-        &paper,
-        "--title",
-        &title,
-        "--opens",
-        &opens,
-        "--closes",
-        "+2h",
-        "--duration",
-        "60m",
-        "--districts",
-        "all",
-    ];
-    let made = cluster.ctl(&[&words[..], more].concat()).await?;
-    let id = made["id"].as_u64().context("a sitting")?;
-    Ok((paper, SittingId(u32::try_from(id)?)))
+    let create = format!(
+        "sitting create --exam exam-{number} --paper {paper} --title Morning --opens {opens} --closes +2h --duration 60m {flags}"
+    );
+    let id = ops(cluster, create.trim_end()).await?["id"].take();
+    Ok((paper, serde_json::from_value(id)?))
 }
 
 /// Waits until a number of every node's feed is this; gives when the last one said so.
@@ -127,21 +98,18 @@ fn figures(what: &str, mut times: Vec<Duration>) -> anyhow::Result<()> {
 #[tokio::test(flavor = "multi_thread")]
 async fn two_officers_release_and_withdraw_within_two_seconds_everywhere() -> anyhow::Result<()> {
     let cluster = Cluster::whole().start().await?;
-    let sign_ins = crowd::by_batch::enrol(&cluster, 1).await?;
-    let officers = Officers::add(&cluster).await?;
+    let sign_ins = enrol(&cluster, RUNS + 2).await?;
+    let officers = Person::officers(&cluster).await?;
     let mut papers = Vec::new();
     for number in 0..RUNS {
-        papers.push(planned(&cluster, number, &[]).await?);
+        papers.push(planned(&cluster, number, "").await?);
     }
     all_nodes(&cluster, "papers", RUNS).await?;
-    let alone = cluster.ctl_output(&["paper", "release", &papers[0].0]).await?;
-    assert!(!alone.status.success());
-    let said = String::from_utf8_lossy(&alone.stderr).into_owned();
-    assert!(said.contains("--officer-token"), "{said}");
+    refused(cluster.ctl(&["paper", "release", &papers[0].0]).await, "officer")?;
 
     let mut times = Vec::new();
     for (number, (paper, _)) in papers.iter().enumerate() {
-        let (_, begun) = officers.both(&cluster, &["paper", "release", paper]).await?;
+        let begun = both(&officers, &format!("paper release {paper}")).await?;
         times.push(all_nodes(&cluster, "released", number + 1).await? - begun);
     }
     figures("release by two officers", times)?;
@@ -171,7 +139,7 @@ async fn remembered(cluster: &Cluster) -> anyhow::Result<()> {
 /// The first paper is being sat; all are withdrawn one after the other.
 async fn withdrawn(
     cluster: &Cluster,
-    officers: &Officers,
+    officers: &Officers<'_>,
     papers: &[(String, SittingId)],
     sign_ins: &[SignIn],
 ) -> anyhow::Result<()> {
@@ -192,8 +160,7 @@ async fn withdrawn(
     client.save(&given).await?;
     let mut times = Vec::new();
     for (number, (paper, _)) in papers.iter().enumerate() {
-        let words = ["paper", "withdraw", paper, "--reason", "two items are misprinted"];
-        let (_, begun) = officers.both(cluster, &words).await?;
+        let begun = both(officers, &format!("paper withdraw {paper} --reason misprinted")).await?;
         times.push(all_nodes(cluster, "withdrawn", number + 1).await? - begun);
         if number == 0 {
             let saved: Value = client
@@ -205,10 +172,7 @@ async fn withdrawn(
                     ] })),
                 )
                 .await?;
-            assert_eq!(
-                saved["withdrawn"], "two items are misprinted",
-                "the running page is told"
-            );
+            assert_eq!(saved["withdrawn"], "misprinted", "the running page is told");
             let attempt = client.attempt().await?;
             assert_eq!(
                 attempt["responses"].as_array().map(Vec::len),
@@ -245,7 +209,7 @@ async fn version_gate(cluster: &Cluster) -> anyhow::Result<()> {
     let node = cluster.nodes_of("pune").swap_remove(0);
     let ready = cluster.node_status(&node).await?;
     assert_eq!(ready["ready"], true, "{ready}");
-    let (_, sitting) = planned(cluster, RUNS, &["--node-max", "0.0.1"]).await?;
+    let (_, sitting) = planned(cluster, RUNS, "--node-max 0.0.1").await?;
     let why = format!("sitting {sitting}: this program is");
     let begun = Instant::now();
     eventually("node and centre say why", PATIENCE, || async {
@@ -279,35 +243,19 @@ async fn version_gate(cluster: &Cluster) -> anyhow::Result<()> {
         "a version out of range: node and centre said so after {:?}",
         begun.elapsed()
     );
-    let opens = format!("+{}m", RUNS * 120 + 30);
-    let paper = format!("{}v1", RUNS + 1);
-    let words = [
-        "sitting",
-        "create",
-        "--paper",
-        &paper,
-        "--title",
-        "Again",
-        "--opens",
-        &opens,
-        "--closes",
-        "+2h",
-        "--duration",
-        "60m",
-        "--districts",
-        "pune",
-    ];
-    let twice = cluster.ctl_output(&words).await?;
-    let said = String::from_utf8_lossy(&twice.stderr).into_owned();
-    assert!(
-        !twice.status.success() && said.contains("would sit two exams at once"),
-        "{said}"
+    nobody_sits_two_exams_at_once(cluster, sitting).await
+}
+
+async fn nobody_sits_two_exams_at_once(cluster: &Cluster, last: SittingId) -> anyhow::Result<()> {
+    let paper = crowd::import_paper(cluster, "again.csv", &Exam::made(3).csv).await?;
+    let (exam, minutes) = (RUNS + 1, RUNS * 180 + 30);
+    let create = format!(
+        "sitting create --exam exam-{exam} --paper {paper} --title Again --opens +{minutes}m --closes +2h --duration 60m --districts pune"
     );
-    assert!(
-        said.contains(&format!("sitting {sitting}, ")) && said.contains("the new one, Again"),
-        "{said}"
-    );
-    Ok(())
+    refused(
+        ops(cluster, &create).await,
+        &format!("may write in sitting {last}, "),
+    )
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -317,11 +265,11 @@ async fn a_scheduled_release_happens_once_at_its_time_though_the_leader_is_kille
         .districts(&["pune"])
         .start()
         .await?;
-    crowd::by_batch::enrol(&cluster, 1).await?;
-    let officers = Officers::add(&cluster).await?;
-    let (paper, _) = planned(&cluster, 0, &[]).await?;
+    enrol(&cluster, 1).await?;
+    let officers = Person::officers(&cluster).await?;
+    let (paper, _) = planned(&cluster, 0, "").await?;
     all_nodes(&cluster, "papers", 1).await?;
-    let due = schedule(&cluster, &officers, &paper).await?;
+    let due = schedule(&officers, &paper).await?;
     let leader = cluster.leader().await?;
     cluster.kill(&leader).await?;
     println!("{leader}, who led, is killed; the release is due at {due}");
@@ -336,11 +284,10 @@ async fn a_scheduled_release_happens_once_at_its_time_though_the_leader_is_kille
 }
 
 /// Schedules the release as soon as this machine gets both approvals in before it is due.
-async fn schedule(cluster: &Cluster, officers: &Officers, paper: &str) -> anyhow::Result<Timestamp> {
+async fn schedule(officers: &Officers<'_>, paper: &str) -> anyhow::Result<Timestamp> {
     for lead_seconds in [8, 30, 120] {
         let due = Timestamp::from_second(Timestamp::now().as_second() + lead_seconds)?;
-        let words = ["paper", "schedule", paper, "--at", &due.to_string()];
-        match officers.both(cluster, &words).await {
+        match both(officers, &format!("paper schedule {paper} --at {due}")).await {
             Err(error) if error.to_string().contains("has passed") => {}
             approved => return approved.map(|_| due),
         }

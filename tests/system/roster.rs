@@ -1,12 +1,12 @@
-//! The roster of the whole state through the centre: 40,000 candidates from a spreadsheet with one bad row in a hundred, and
+//! A large list of applicants through the centre: 40,000 candidates from a spreadsheet with one bad row in a hundred, and
 //! exactly the bad ones listed. The short form has 5,000. The test prints the time that the import takes.
 
 use std::{process::Output, time::Duration};
 
 use anyhow::Context;
 use rust_xlsxwriter::{Workbook, Worksheet};
-use serde_json::{Value, json};
-use tests::cluster::Cluster;
+use serde_json::Value;
+use tests::{cluster::Cluster, crowd::EXAM};
 use tokio::time::Instant;
 
 const DISTRICTS: [&str; 2] = ["pune", "nagpur"];
@@ -34,7 +34,7 @@ fn spreadsheet(candidates: u32) -> anyhow::Result<(Vec<u8>, Vec<Bad>)> {
         "name",
         "roll",
         "district",
-        "batch",
+        "extra_minutes_per_hour",
         "disability",
         "centre",
         "seat",
@@ -58,7 +58,7 @@ fn good(sheet: &mut Worksheet, row: u32) -> anyhow::Result<()> {
     sheet.write_string(row, 1, format!("सुनीता Patil {row}"))?;
     sheet.write_string(row, 2, format!("R-{row}"))?;
     sheet.write_string(row, 3, district)?;
-    sheet.write_string(row, 4, ["morning", "noon", "evening"][row as usize % 3])?;
+    sheet.write_number(row, 4, if row % 50 == 1 { 30 } else { 0 })?;
     sheet.write_string(row, 5, if row % 50 == 1 { "yes" } else { "no" })?;
     sheet.write_string(row, 6, format!("Zilla Parishad School {}", row % 97))?;
     sheet.write_string(row, 7, format!("{row}"))?;
@@ -74,19 +74,19 @@ fn spoil(sheet: &mut Worksheet, row: u32) -> anyhow::Result<Bad> {
         }
         1 => {
             sheet.write_number(row, 0, FIRST_NUMBER + row - 1)?;
-            ("number", "stands already in line")
+            ("name", "differs from line")
         }
         2 => {
             sheet.write_string(row, 1, " ")?;
             ("name", "is empty; write the candidate's name")
         }
         3 => {
-            sheet.write_string(row, 3, "Atlantis")?;
-            ("district", "the district `Atlantis` is not known")
+            sheet.write_string(row, 2, "=1+1")?;
+            ("roll", "for a formula")
         }
         _ => {
-            sheet.write_string(row, 5, "perhaps")?;
-            ("disability", "`perhaps` is not yes or no")
+            sheet.write_number(row, 4, 61)?;
+            ("extra_minutes_per_hour", "`61` is not a number of extra minutes")
         }
     };
     let line = u64::from(row) + 1;
@@ -94,15 +94,16 @@ fn spoil(sheet: &mut Worksheet, row: u32) -> anyhow::Result<Bad> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_large_roster_is_imported_and_exactly_the_bad_rows_are_listed() -> anyhow::Result<()> {
+async fn a_large_list_is_imported_and_exactly_the_bad_rows_are_listed() -> anyhow::Result<()> {
     let candidates = if tests::is_full() { 40_000 } else { 5_000 };
     let (bytes, bad) = spreadsheet(candidates)?;
     let cluster = Cluster::builder().districts(&DISTRICTS).start().await?;
+    cluster.ctl(&["exam", "create", EXAM, "--title", "TET"]).await?;
     let file = cluster.file("state.xlsx", &bytes)?;
     let codes = cluster.path("codes.csv").to_string_lossy().into_owned();
 
     let begun = Instant::now();
-    let refused = import(&cluster, &["roster", "import", &file, "--codes", &codes]).await?;
+    let refused = import(&cluster, &[&file, "--codes", &codes]).await?;
     let refused_after = begun.elapsed();
     assert_eq!(refused.status.code(), Some(INPUT_HAS_ERRORS));
     let answer: Value = serde_json::from_slice(&refused.stdout)?;
@@ -114,11 +115,7 @@ async fn a_large_roster_is_imported_and_exactly_the_bad_rows_are_listed() -> any
     );
 
     let begun = Instant::now();
-    let taken = import(
-        &cluster,
-        &["roster", "import", &file, "--partial", "--codes", &codes],
-    )
-    .await?;
+    let taken = import(&cluster, &[&file, "--partial", "--codes", &codes]).await?;
     let taken_after = begun.elapsed();
     assert!(
         taken.status.success(),
@@ -132,19 +129,15 @@ async fn a_large_roster_is_imported_and_exactly_the_bad_rows_are_listed() -> any
     assert_listed(&answer["skipped"], &bad)?;
     assert_eq!(registered(&cluster).await?, good);
 
-    // One who has a code keeps it, and the message does not promise it in the new file.
+    // One who has a code keeps it.
     let (old, new, district) = (FIRST_NUMBER + 1, FIRST_NUMBER - 1, DISTRICTS[0]);
     let later =
         format!("number,name,district\n{old},सुनीता Patil 1,{district}\n{new},Late Comer,{district}\n");
     let later = cluster.file("later.csv", later.as_bytes())?;
     let codes = cluster.path("later-codes.csv").to_string_lossy().into_owned();
-    let answer = cluster
-        .ctl(&["roster", "import", &later, "--codes", &codes])
-        .await?;
-    assert_eq!(
-        (&answer["codes_made"], &answer["codes_kept"]),
-        (&json!(1), &json!(1))
-    );
+    let answer: Value =
+        serde_json::from_slice(&import(&cluster, &[&later, "--codes", &codes]).await?.stdout)?;
+    assert_eq!([&answer["imported"], &answer["codes_made"]], [2, 1]);
     println!(
         "{candidates} candidates from {} bytes of XLSX, {} rows bad: refused after {:.2} s, imported in part after {:.2} s",
         bytes.len(),
@@ -156,7 +149,8 @@ async fn a_large_roster_is_imported_and_exactly_the_bad_rows_are_listed() -> any
 }
 
 async fn import(cluster: &Cluster, arguments: &[&str]) -> anyhow::Result<Output> {
-    tokio::time::timeout(IMPORT_TIMEOUT, cluster.ctl_output(arguments))
+    let command = [&["candidate", "import", "--exam", EXAM], arguments].concat();
+    tokio::time::timeout(IMPORT_TIMEOUT, cluster.ctl_output(&command))
         .await
         .context("the import does not end")?
 }
@@ -176,10 +170,8 @@ fn assert_listed(listed: &Value, bad: &[Bad]) -> anyhow::Result<()> {
 }
 
 async fn registered(cluster: &Cluster) -> anyhow::Result<u64> {
-    let status = cluster.ctl(&["status"]).await?;
-    let districts = status["districts"].as_array().context("districts")?;
-    let counts = districts
-        .iter()
-        .filter_map(|one| one["candidates"]["registered"].as_u64());
-    Ok(counts.sum())
+    let exam = cluster.ctl(&["exam", "show", EXAM]).await?;
+    exam["registered"]
+        .as_u64()
+        .context("an exam counts its candidates")
 }

@@ -253,23 +253,9 @@ async fn sealed_and_shared(cluster: &Cluster) -> anyhow::Result<[u8; 32]> {
         .ctl(&["paper", "import", &paper, "--title", &format!("{MARKER} title")])
         .await?;
     assert_eq!(imported["paper"], "1v1");
-    let words = [
-        "sitting",
-        "create",
-        "--paper",
-        "1v1",
-        "--title",
-        "Sealed",
-        "--opens",
-        "now",
-        "--closes",
-        "+3h",
-        "--duration",
-        "60m",
-        "--districts",
-        "all",
-    ];
-    cluster.ctl(&words).await?;
+    let create =
+        "sitting create --exam tet --paper 1v1 --title Sealed --opens now --closes +3h --duration 60m";
+    crate::staff::ops(cluster, create).await?;
     let files = crate::staff::deal_shares(cluster, "1v1").await?;
     let shares = [0, 1].map(|holder| share_of(Path::new(&files[holder])));
     let [first, second] = shares;
@@ -294,7 +280,7 @@ async fn search_all_nodes(cluster: &Cluster, secrets: &Needles) -> anyhow::Resul
 async fn nothing_of_a_sealed_paper_is_at_a_node_before_its_release_and_no_answer_ever() -> anyhow::Result<()>
 {
     let cluster = Cluster::start().await?;
-    let sign_ins = crowd::by_batch::enrol(&cluster, 1).await?;
+    let sign_ins = crowd::enrol(&cluster, 1).await?;
     let key = sealed_and_shared(&cluster).await?;
     let texts = || Needles::of_text(MARKER).and(Needles::of_text(KEY_MARKER));
     let secrets = texts().and(Needles::of_key(&key));

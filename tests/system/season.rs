@@ -1,4 +1,4 @@
-//! What an office does while people sit: it corrects names, moves people, changes batches, enters a disability late. Nobody who
+//! What an office does while people sit: it corrects names, tries to move people, enters a disability late. Nobody who
 //! began loses their exam, a minute or an answer, and whoever imports is told whom it concerns.
 
 use std::{
@@ -13,7 +13,7 @@ use rand::{RngExt, SeedableRng, rngs::StdRng, seq::IndexedRandom};
 use serde_json::Value;
 use tests::{
     cluster::{Cluster, PATIENCE, PATIENT_PEERS, eventually, until},
-    crowd::{self, RETRY_LIMIT, SignIn},
+    crowd::{self, EXAM, RETRY_LIMIT, SignIn},
     exam::Exam,
     oracle,
 };
@@ -22,18 +22,21 @@ mod lists;
 
 use lists::{is_registered_as, whatever_is_imported};
 
+use crate::staff::{ops, refused, rows};
+
+/// A later exam of the same people.
+const NEXT: &str = "next";
 const MINUTE_MS: i64 = 60_000;
-/// Rosters that are imported at random.
+/// Lists that are imported at random.
 const ROUNDS: usize = 20;
 
-/// A line of the office's roster.
+/// A line of the office's list.
 #[derive(Debug, Clone, PartialEq)]
 struct Entry {
     number: u32,
     name: String,
     roll: String,
     district: &'static str,
-    batch: &'static str,
     extra_minutes: u32,
 }
 
@@ -50,7 +53,6 @@ fn entry(number: u32) -> Entry {
         name: format!("Resident {number}"),
         roll: format!("R-{number}"),
         district: "mumbai",
-        batch: "morning",
         extra_minutes: 0,
     }
 }
@@ -62,7 +64,6 @@ fn file(entries: &[Entry], columns: &[&str]) -> String {
         "name" => entry.name.clone(),
         "roll" => entry.roll.clone(),
         "district" => entry.district.to_owned(),
-        "batch" => entry.batch.to_owned(),
         _ => entry.extra_minutes.to_string(),
     };
     let line = |entry: &Entry| {
@@ -76,58 +77,42 @@ fn file(entries: &[Entry], columns: &[&str]) -> String {
     format!("{}\n{}\n", columns.join(","), lines.join("\n"))
 }
 
-const COLUMNS: [&str; 6] = [
-    "number",
-    "name",
-    "roll",
-    "district",
-    "batch",
-    "extra_minutes_per_hour",
-];
+const COLUMNS: [&str; 5] = ["number", "name", "roll", "district", "extra_minutes_per_hour"];
 
-/// Whom a preview or an import names, with what it does to their exam.
+/// Returns whom an import names, with what it does to their exam.
 fn named(answer: &Value) -> BTreeSet<(u64, String)> {
-    let concerned = answer["concerned"].as_array().into_iter().flatten();
     let one = |one: &Value| Some((one["candidate"].as_u64()?, one["effect"].as_str()?.to_owned()));
-    concerned.filter_map(one).collect()
+    rows(&answer["concerned"]).filter_map(one).collect()
 }
 
-/// Previews and imports a roster; both must name the same people.
-async fn imports(cluster: &Cluster, roster: &str) -> anyhow::Result<BTreeSet<(u64, String)>> {
-    let path = cluster.file("season.csv", roster)?;
-    let preview = named(&cluster.ctl(&["roster", "preview", &path]).await?);
-    let codes = cluster.path("season-codes.csv");
-    let _ = std::fs::remove_file(&codes);
-    let import = ["roster", "import", &path, "--codes", &codes.to_string_lossy()];
-    let imported = named(&cluster.ctl(&import).await?);
-    // A node may give the time of the roster before in between.
-    let whom = |told: &BTreeSet<(u64, String)>| -> BTreeSet<(u64, String)> {
-        let effect = |effect: &str| effect.replace("keeps-time", "more-time");
-        told.iter().map(|(who, what)| (*who, effect(what))).collect()
-    };
-    ensure!(
-        whom(&preview) == whom(&imported),
-        "{preview:?} is not {imported:?}\n{roster}"
+/// Runs `candidate import` on a list, with further flags.
+async fn import(cluster: &Cluster, exam: &str, list: &str, flags: &[&str]) -> anyhow::Result<Value> {
+    let (path, codes) = (
+        cluster.file("season.csv", list)?,
+        cluster.path("season-codes.csv"),
     );
-    Ok(imported)
+    let _ = std::fs::remove_file(&codes);
+    let import = [
+        "candidate",
+        "import",
+        &path,
+        "--exam",
+        exam,
+        "--codes",
+        &codes.to_string_lossy(),
+    ];
+    cluster.ctl(&[&import, flags].concat()).await
 }
 
-/// A sitting of the morning's batch in these districts, from then on for three hours.
-async fn open_sitting(
-    cluster: &Cluster,
-    exam: &Exam,
-    districts: &str,
-    opens: &str,
-) -> anyhow::Result<SittingId> {
-    let paper = crowd::import_paper(cluster, "paper.csv", &exam.csv).await?;
-    let plan = crowd::by_batch::Plan {
-        title: "Season",
-        opens,
-        districts,
-        batch: "morning",
-        ..crowd::by_batch::Plan::default()
-    };
-    plan.open(cluster, &paper).await
+/// Previews and imports a list; both must find the same changes. Returns whom the import names.
+async fn imports(cluster: &Cluster, list: &str) -> anyhow::Result<BTreeSet<(u64, String)>> {
+    let preview = import(cluster, EXAM, list, &["--dry-run"]).await?;
+    let imported = import(cluster, EXAM, list, &[]).await?;
+    ensure!(
+        preview["exams"] == imported["exams"],
+        "{preview} is not {imported}\n{list}"
+    );
+    Ok(named(&imported))
 }
 
 impl Sitter {
@@ -259,21 +244,18 @@ async fn time_adds_up(
     oracle::all_is_delivered(cluster).await.map(drop)
 }
 
-/// A change of district waits: until then their own node knows them and no other does.
+/// A change of district is refused: their own node knows them, and no other does.
 async fn one_exam_one_district(
     cluster: &Cluster,
     sitting: SittingId,
     sign_in: &SignIn,
     sitter: &mut Sitter,
 ) -> anyhow::Result<()> {
-    let number = sitter.number();
-    let mut moved = entry(number);
-    moved.district = "pune";
-    let told = imports(cluster, &file(&[moved], &["number", "district"])).await?;
-    ensure!(
-        told == [(number.into(), "moves-later".to_owned())].into(),
-        "{told:?}"
-    );
+    let list = format!("number,district\n{},pune\n", sitter.number());
+    refused(
+        import(cluster, EXAM, &list, &[]).await,
+        "could begin it again elsewhere",
+    )?;
     let pune = SignIn {
         district: "pune".to_owned(),
         ..sign_in.clone()
@@ -294,21 +276,19 @@ async fn one_exam_one_district(
     sitter.has_lost_nothing(sitting).await
 }
 
-/// Somebody whose new district has no such sitting moves as soon as they have handed in, and keeps the receipt where they sat.
+/// Somebody who has handed in moves for their next exam, and keeps the receipt where they sat.
 async fn who_has_handed_in_moves(
     cluster: &Cluster,
     [sitting, next]: [SittingId; 2],
     sign_in: &SignIn,
     mut sitter: Sitter,
 ) -> anyhow::Result<()> {
-    let mut moved = entry(sitter.number());
-    moved.district = "nagpur";
-    let told = imports(cluster, &file(&[moved], &["number", "district"])).await?;
-    ensure!(told.len() == 1, "{told:?}");
     sitter
         .client
         .submit_with_retry(&format!("{:032x}", sitter.number()), RETRY_LIMIT)
         .await?;
+    let list = format!("number,district\n{},nagpur\n", sitter.number());
+    import(cluster, NEXT, &list, &[]).await?;
     let nagpur = SignIn {
         district: "nagpur".to_owned(),
         ..sign_in.clone()
@@ -345,8 +325,17 @@ async fn who_has_handed_in_moves(
     Ok(())
 }
 
+async fn plan_next(cluster: &Cluster, exam: &Exam, entries: &[Entry]) -> anyhow::Result<SittingId> {
+    crowd::register(cluster, NEXT, &file(entries, &COLUMNS)).await?;
+    let paper = crowd::import_paper(cluster, "next.csv", &exam.csv).await?;
+    let create = format!(
+        "sitting create --exam {NEXT} --paper {paper} --title Evening --opens +5h --closes +3h --duration 60m"
+    );
+    Ok(serde_json::from_value(ops(cluster, &create).await?["id"].take())?)
+}
+
 #[tokio::test(flavor = "multi_thread")]
-async fn no_roster_takes_an_exam_a_minute_or_an_answer_from_who_sits() -> anyhow::Result<()> {
+async fn no_list_takes_an_exam_a_minute_or_an_answer_from_who_sits() -> anyhow::Result<()> {
     let cluster = Cluster::builder()
         .districts(&["mumbai", "pune", "nagpur"])
         .settings(&PATIENT_PEERS)
@@ -361,9 +350,9 @@ async fn no_roster_takes_an_exam_a_minute_or_an_answer_from_who_sits() -> anyhow
         district,
         ..entry(number)
     }));
-    let sign_ins = crowd::by_batch::enrol_roster(&cluster, file(&entries, &COLUMNS)).await?;
-    let sitting = open_sitting(&cluster, &exam, "mumbai,pune", "now").await?;
-    let next = open_sitting(&cluster, &exam, "mumbai,nagpur", "+4h").await?;
+    let sign_ins = crowd::register(&cluster, EXAM, &file(&entries, &COLUMNS)).await?;
+    let sitting = crowd::open_sitting(&cluster, &exam, "60m").await?;
+    let next = plan_next(&cluster, &exam, &entries).await?;
     let mumbai: BTreeMap<u32, &SignIn> = sign_ins
         .iter()
         .filter(|one| one.district == "mumbai")
@@ -407,7 +396,5 @@ async fn no_roster_takes_an_exam_a_minute_or_an_answer_from_who_sits() -> anyhow
         sitter.has_lost_nothing(sitting).await?;
     }
     known.entry(100_004).and_modify(|one| one.extra_minutes = 20);
-    known.entry(100_005).and_modify(|one| one.district = "pune");
-    known.entry(100_006).and_modify(|one| one.district = "nagpur");
     whatever_is_imported(&cluster, sitting, &mut sitters, &mut known).await
 }

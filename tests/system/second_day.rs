@@ -4,6 +4,8 @@
 use tests::{binary::pariksha, cluster::Cluster, exam::Exam};
 use tokio::process::Command;
 
+use crate::staff::Person;
+
 #[tokio::test(flavor = "multi_thread")]
 async fn a_system_goes_on_with_what_is_there_wherever_it_lies() -> anyhow::Result<()> {
     // Many offices set a proxy. This one never answers, and nothing on the same machine goes through it.
@@ -11,18 +13,12 @@ async fn a_system_goes_on_with_what_is_there_wherever_it_lies() -> anyhow::Resul
     let address = format!("http://{}", proxy.local_addr()?);
     let settings = [("HTTP_PROXY", &*address), ("NO_PROXY", "")];
     let mut cluster = Cluster::whole().settings(&settings).start().await?;
-    for officer in ["asha", "vikram"] {
-        let added = cluster.local(&["ctl", "officer", "add", officer]).await?;
-        cluster.file(officer, added.stdout)?;
-    }
     let paper = cluster.file("paper.csv", Exam::made(3).csv)?;
     cluster
         .ctl(&["paper", "import", &paper, "--title", "Not released"])
         .await?;
-    // What `officer add` printed is a token's file.
-    let token = cluster.path("asha").display().to_string();
-    let asked = cluster
-        .ctl(&["paper", "release", "1v1", "--officer-token", &token])
+    let asked = Person::officers(&cluster).await?[0]
+        .ctl("paper release 1v1")
         .await?;
     a_second_copy_says_how_to_reach_the_first(&cluster).await?;
     let before = cluster.ctl(&["paper", "list"]).await?;

@@ -11,7 +11,7 @@ use tests::{
     exam::Exam,
 };
 
-use crate::{release::Officers, staff};
+use crate::staff::{self, Person};
 
 pub(crate) async fn unlock(node: &NodePlan, shares: &[String]) -> anyhow::Result<Output> {
     let mut command = tokio::process::Command::new(pariksha());
@@ -36,39 +36,15 @@ async fn planned(cluster: &Cluster) -> anyhow::Result<()> {
     cluster
         .ctl(&["paper", "import", &paper, "--title", "Cut off"])
         .await?;
-    let words = [
-        "sitting",
-        "create",
-        "--paper",
-        "1v1",
-        "--title",
-        "Cut off",
-        "--opens",
-        "now",
-        "--closes",
-        "+3h",
-        "--duration",
-        "60m",
-        "--districts",
-        "all",
-    ];
-    cluster.ctl(&words).await?;
-    Ok(())
+    let create =
+        "sitting create --exam tet --paper 1v1 --title Morning --opens now --closes +3h --duration 60m";
+    staff::ops(cluster, create).await.map(drop)
 }
 
 /// Two officers have the paper's key dealt to three, of whom two are needed; gives the shares' files.
-pub(crate) async fn deal(
-    cluster: &Cluster,
-    officers: &Officers,
-    folder: &str,
-) -> anyhow::Result<Vec<String>> {
+async fn deal(cluster: &Cluster, officers: &[Person<'_>; 2], folder: &str) -> anyhow::Result<Vec<String>> {
     let holders = staff::HOLDERS.join(",");
-    officers
-        .both(
-            cluster,
-            &["paper", "deal", "1v1", "--to", &holders, "--need", "2"],
-        )
-        .await?;
+    staff::both(officers, &format!("paper deal 1v1 --to {holders} --need 2")).await?;
     staff::fetch_shares(cluster, "1v1", folder).await
 }
 
@@ -190,12 +166,11 @@ async fn centre_learns_who_opened_it(cluster: &Cluster) -> anyhow::Result<()> {
 async fn enough_officers_open_a_paper_at_a_node_without_the_centre() -> anyhow::Result<()> {
     let cluster = Cluster::builder().districts(&["nashik"]).start().await?;
     staff::add_holders(&cluster).await?;
-    let officers = Officers::add(&cluster).await?;
+    let sign_ins = crowd::enrol(&cluster, 1).await?;
     planned(&cluster).await?;
+    let officers = Person::officers(&cluster).await?;
     let shares = deal(&cluster, &officers, "shares").await?;
     let others = deal(&cluster, &officers, "other-shares").await?;
-    // Last: the feed comes in order, so a node that has the roster has the shares' check value.
-    let sign_ins = crowd::by_batch::enrol(&cluster, 1).await?;
     let node = cluster.nodes_of("nashik").swap_remove(0);
     sealed_paper_is_at(&cluster, &node).await?;
 

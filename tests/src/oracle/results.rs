@@ -16,12 +16,12 @@ use serde_json::Value;
 
 use crate::{
     cluster::{Cluster, until},
-    crowd::{self, Memories},
+    crowd::Memories,
     exam::Exam,
 };
 
-/// Returns the name of a sitting's exam, or `None` for a sitting by batch.
-async fn exam_of(cluster: &Cluster, sitting: SittingId) -> anyhow::Result<Option<String>> {
+/// Returns the name of a sitting's exam.
+async fn exam_of(cluster: &Cluster, sitting: SittingId) -> anyhow::Result<String> {
     let listed = until("the centre lists the sittings", async || {
         cluster.ctl(&["sitting", "list"]).await
     })
@@ -31,17 +31,17 @@ async fn exam_of(cluster: &Cluster, sitting: SittingId) -> anyhow::Result<Option
         .into_iter()
         .flatten()
         .find(|row| row["id"] == sitting.0);
-    let row = row.with_context(|| format!("there is no sitting {sitting}"))?;
-    Ok(row["exam"].as_str().map(str::to_owned))
+    let exam = row.and_then(|row| row["exam"].as_str());
+    Ok(exam
+        .with_context(|| format!("no exam has sitting {sitting}"))?
+        .to_owned())
 }
 
 /// Closes a sitting's exam, unless it is closed already. Only then does the centre show answers and marks.
 pub async fn close(cluster: &Cluster, sitting: SittingId) -> anyhow::Result<()> {
-    match exam_of(cluster, sitting).await? {
-        // Coordinators that have just started refuse commands until one of them leads.
-        Some(exam) => cluster.ctl_with_retry(&["exam", "close", &exam]).await,
-        None => Ok(()),
-    }
+    let exam = exam_of(cluster, sitting).await?;
+    // Coordinators that have just started refuse commands until one of them leads.
+    cluster.ctl_with_retry(&["exam", "close", &exam]).await
 }
 
 /// Every merged attempt at the centre has exactly the responses that its client was told. Says how many were compared.
@@ -126,18 +126,26 @@ pub async fn published(cluster: &Cluster, sitting: SittingId) -> anyhow::Result<
     Ok(file)
 }
 
-/// Returns each candidate's total as the exam's list of results has it, or as stored for a sitting by batch.
+/// Returns the rows of a closed exam's results, each by its columns' names. `flags` are those of `exam results`.
+pub async fn results(
+    cluster: &Cluster,
+    exam: &str,
+    flags: &[&str],
+) -> anyhow::Result<Vec<BTreeMap<String, String>>> {
+    let file = cluster.path(format!("results-{}.csv", rand::random::<u64>()));
+    let command = ["exam", "results", exam, "--out", &file.to_string_lossy()];
+    cluster.ctl(&[&command, flags].concat()).await?;
+    Ok(csv::Reader::from_path(file)?
+        .into_deserialize()
+        .collect::<Result<_, _>>()?)
+}
+
+/// Returns each candidate's total in the results of the sitting's exam.
 pub async fn totals(cluster: &Cluster, sitting: SittingId) -> anyhow::Result<Vec<(CandidateId, String)>> {
-    let table = if let Some(exam) = exam_of(cluster, sitting).await? {
-        let file = cluster.path(format!("results-{}.csv", rand::random::<u64>()));
-        cluster
-            .ctl(&["exam", "results", &exam, "--out", &file.to_string_lossy()])
-            .await?;
-        std::fs::read_to_string(file)?
-    } else {
-        std::fs::read_to_string(published(cluster, sitting).await?)?.replacen("candidate", "number", 1)
-    };
-    crowd::column(&table, "total")
+    let rows = results(cluster, &exam_of(cluster, sitting).await?, &[]).await?;
+    rows.iter()
+        .map(|row| Ok((row["number"].parse()?, row["total"].clone())))
+        .collect()
 }
 
 /// Every total is the one that the test computes from the paper's own CSV and what clients were told. Says how many

@@ -1,9 +1,9 @@
-//! Rosters at random, as an office imports them all day, while people sit.
+//! Lists at random, as an office imports them all day, while people sit.
 
 use super::*;
 
-/// A roster as some office may send it: columns missing and in any order, people changed, added and left out.
-fn any_roster(random: &mut StdRng, sitting: &[u32], first_new: u32) -> (Vec<Entry>, Vec<&'static str>) {
+/// A list as some office may send it: columns missing and in any order, people changed, added and left out.
+fn any_list(random: &mut StdRng, sitting: &[u32], first_new: u32) -> (Vec<Entry>, Vec<&'static str>) {
     let mut entries: Vec<Entry> = sitting
         .iter()
         .filter(|_| random.random_bool(0.8))
@@ -18,10 +18,6 @@ fn any_roster(random: &mut StdRng, sitting: &[u32], first_new: u32) -> (Vec<Entr
             .choose(random)
             .copied()
             .unwrap_or("mumbai");
-        one.batch = ["morning", "evening", ""]
-            .choose(random)
-            .copied()
-            .unwrap_or_default();
         one.extra_minutes = *[0, 0, 20, 30].choose(random).unwrap_or(&0);
     }
     let mut columns: Vec<&str> = COLUMNS.into_iter().filter(|_| random.random_bool(0.7)).collect();
@@ -46,23 +42,22 @@ fn apply(known: &mut Entry, said: &Entry, columns: &[&str]) {
             "name" => known.name.clone_from(&said.name),
             "roll" => known.roll.clone_from(&said.roll),
             "district" => known.district = said.district,
-            "batch" => known.batch = said.batch,
             "extra_minutes_per_hour" => known.extra_minutes = said.extra_minutes,
             _ => {}
         }
     }
 }
 
-/// The centre has the roster exactly as it should be: a whole file of it would change nothing.
+/// The centre has the registrations exactly as it should be: a whole file of them would change nothing.
 pub(super) async fn is_registered_as(cluster: &Cluster, known: &BTreeMap<u32, Entry>) -> anyhow::Result<()> {
     let all: Vec<Entry> = known.values().cloned().collect();
-    let path = cluster.file("whole.csv", file(&all, &COLUMNS))?;
-    let preview = cluster.ctl(&["roster", "preview", &path]).await?;
-    ensure!(preview["unchanged"] == all.len() as u64, "{preview}");
+    let preview = import(cluster, EXAM, &file(&all, &COLUMNS), &["--dry-run"]).await?;
+    ensure!(preview["exams"][0]["unchanged"] == all.len(), "{preview}");
     Ok(())
 }
 
-/// Whatever is imported, everybody goes on as they were, and each whose exam it reaches is named.
+/// Whatever is imported, everybody goes on as they were, and each whose exam it reaches is named. A row that would move
+/// somebody who sits is left out.
 pub(super) async fn whatever_is_imported(
     cluster: &Cluster,
     sitting: SittingId,
@@ -72,46 +67,43 @@ pub(super) async fn whatever_is_imported(
     let mut random = StdRng::seed_from_u64(2026);
     let numbers: Vec<u32> = sitters.keys().copied().collect();
     for round in 0..ROUNDS {
-        let (entries, columns) = any_roster(&mut random, &numbers, 900_000 + round as u32 * 10);
-        if entries.is_empty() {
-            continue;
-        }
-        let told = imports(cluster, &file(&entries, &columns)).await?;
-        for said in &entries {
-            let number = said.number;
-            let Some(old) = known.get(&number).cloned() else {
-                let mut new = Entry {
-                    roll: String::new(),
-                    batch: "",
-                    ..entry(number)
-                };
-                apply(&mut new, said, &columns);
-                known.insert(number, new);
-                continue;
-            };
-            let mut new = old.clone();
+        let (entries, columns) = any_list(&mut random, &numbers, 900_000 + round as u32 * 10);
+        let (mut effects, mut moving_lines) = (BTreeSet::new(), Vec::new());
+        for (line, said) in (2..).zip(&entries) {
+            let (number, old) = (said.number, known.get(&said.number).cloned());
+            let mut new = old.clone().unwrap_or_else(|| Entry {
+                roll: String::new(),
+                ..entry(number)
+            });
             apply(&mut new, said, &columns);
-            let mut expected = Vec::new();
-            if new.district != "mumbai" {
-                expected.push("moves-later");
-            }
-            if new.batch != old.batch && new.batch != "morning" {
-                expected.push("goes-on");
-            }
-            if new.extra_minutes != old.extra_minutes {
-                // They may have as much already, of an earlier roster or given in the hall; or less than the roster said a moment ago.
-                let has_as_much = told.contains(&(number.into(), "keeps-time".to_owned()));
-                expected.push(if has_as_much { "keeps-time" } else { "more-time" });
-            }
-            for effect in expected {
-                let is_named = told.contains(&(number.into(), effect.to_owned()));
-                ensure!(
-                    is_named,
-                    "round {round}: {old:?} becomes {new:?}, {effect}: {told:?}"
-                );
+            if let Some(old) = old {
+                if new.district != old.district {
+                    moving_lines.push(line);
+                    continue;
+                }
+                if new.extra_minutes != old.extra_minutes {
+                    let is_more = new.extra_minutes > old.extra_minutes;
+                    effects.insert((
+                        number.into(),
+                        if is_more { "more-time" } else { "keeps-time" }.to_owned(),
+                    ));
+                }
             }
             known.insert(number, new);
         }
+        // An import fails if it can take no row.
+        if moving_lines.len() == entries.len() {
+            continue;
+        }
+        let list = file(&entries, &columns);
+        let done = import(cluster, EXAM, &list, &["--partial"]).await?;
+        let skipped: Vec<_> = rows(&done["skipped"])
+            .filter_map(|one| one["line"].as_u64())
+            .collect();
+        ensure!(
+            named(&done) == effects && skipped == moving_lines,
+            "round {round}: {done}\n{list}"
+        );
         is_registered_as(cluster, known)
             .await
             .with_context(|| format!("round {round}"))?;

@@ -1,12 +1,14 @@
 // Exams on the installed machines: the board plans them, simulated candidates sit them over HTTPS and remember what they were told, and
 // what the centre holds in the end is compared with that.
 import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
 import { request } from "node:https";
 
 import { digest, randomHex } from "../../node/web/js/attempt/digest.js";
 import { eventually } from "./shell.mjs";
 
 const ITEMS = 12;
+const CODE_LETTERS = "23456789ABCDEFGHJKLMNPQRSTUVWXYZ";
 
 function post(node, path, body, token) {
   return new Promise((resolve, reject) => {
@@ -62,6 +64,14 @@ export class Candidate {
 export class Board {
   candidates = [];
   sittings = [];
+  /** Whether the program is a release that knows no exams, and plans sittings by batch. */
+  byBatch = false;
+  /** The command that imports applicants. Release 0.5.0 has it only as `roster import`. */
+  importing = "candidate import";
+  /** The exams that have a sitting and are not closed. */
+  #open = [];
+  #list;
+  #registered;
 
   constructor(desk, program = "sudo parikshactl") {
     Object.assign(this, { desk, program });
@@ -69,30 +79,53 @@ export class Board {
 
   ctl = async (words) => JSON.parse(await this.desk().do(`${this.program} --json ${words}`));
 
-  /** Six candidates in each district, who know its nodes as `address:port`. */
+  /** Six candidates in each district, who know its nodes as `address:port`. They apply for the first exam. */
   async enrol(districts) {
-    const rows = Object.keys(districts).flatMap((district, place) =>
-      [1, 2, 3, 4, 5, 6].map((index) => `${(place + 1) * 100_000 + index},Resident${index} of${district},R${place}${index},${district}`));
-    this.desk().write("roster.csv", `number,name,roll,district\n${rows.join("\n")}\n`);
-    await this.ctl("roster import roster.csv --codes codes.csv");
-    const [header, ...lines] = this.desk().read("codes.csv").toString().replace("\ufeff", "").trim().split(/\r?\n/u).map((line) => line.split(","));
-    for (const [index, line] of lines.entries()) {
-      const cell = (name) => line[header.indexOf(name)];
-      const nodes = [...districts[cell("district")]];
-      this.candidates.push(new Candidate(Number(cell("number")), cell("access_code"), cell("name"), index % 2 ? nodes.reverse() : nodes));
-    }
+    const rows = Object.entries(districts).flatMap(([district, nodes], place) => [1, 2, 3, 4, 5, 6].map((index) => {
+      const [number, name] = [(place + 1) * 100_000 + index, `Resident${index} of${district}`];
+      const code = Array.from(randomBytes(16), (byte) => CODE_LETTERS[byte % CODE_LETTERS.length]).join("").match(/.{4}/gu).join("-");
+      this.candidates.push(new Candidate(number, code, name, index % 2 ? [...nodes] : nodes.toReversed()));
+      return `${number},${name},R${place}${index},${district},${code}\n`;
+    }));
+    this.#list = `number,name,roll,district,access_code\n${rows.join("")}`;
+    await this.#register();
   }
 
-  /** Everybody begins a new exam. The one before is over by then: its paper is withdrawn, so that this one may be at the same time.
-   * `beforeRelease` is given the paper. */
-  async beginExam(beforeRelease) {
+  /** Registers everybody for the next exam, and returns the flag that plans its sitting. */
+  async #register() {
+    const exam = this.#next();
+    this.desk().write("applicants.csv", this.#list);
+    if (this.byBatch) {
+      await this.ctl("roster import applicants.csv");
+      return "--districts all";
+    }
+    if (this.#registered !== exam) {
+      await this.ctl(`exam create ${exam} --title ${exam}`);
+      await this.ctl(`${this.importing} applicants.csv --exam ${exam}`);
+      this.#registered = exam;
+    }
+    return `--exam ${exam}`;
+  }
+
+  #next = () => `exam-${this.sittings.length + 1}`;
+
+  /** Withdraws the last paper. Its sitting is over then, so that another may be at the same time. */
+  async endExam() {
     if (this.paper) await this.ctl(`paper withdraw ${this.paper} --reason over`);
+    this.paper = undefined;
+  }
+
+  /** Everybody begins a new exam. `beforeRelease` is given the paper. */
+  async beginExam(beforeRelease) {
+    await this.endExam();
+    const whose = await this.#register();
     const items = Array.from({ length: ITEMS }, (_, index) => `${index + 1},choice,A,What is ${index} and ${this.sittings.length}?,a,b,c,d`);
     this.desk().write("paper.csv", `item,kind,key,stem,a,b,c,d\n${items.join("\n")}\n`);
     ({ paper: this.paper } = await this.ctl("paper import paper.csv --title Paper"));
-    const { id } = await this.ctl(`sitting create --paper ${this.paper} --title Exam --opens now --closes +2h --duration 60m --districts all`);
+    const { id } = await this.ctl(`sitting create ${whose} --paper ${this.paper} --title Exam --opens now --closes +2h --duration 60m`);
     await beforeRelease?.(this.paper);
     await this.ctl(`paper release ${this.paper}`);
+    if (!this.byBatch) this.#open.push(this.#next());
     this.sittings.push(id);
     await this.#all((one) => one.begin(id));
   }
@@ -101,23 +134,29 @@ export class Board {
 
   handIn = () => this.#all((one) => one.handIn());
 
-  /** The centre holds every confirmed answer of every exam, and no other. */
+  #attempts = async (sitting) => (await this.desk().do(`${this.program} attempt list ${sitting}`)).split("\n").map((line) => JSON.parse(line));
+
+  /** Waits until the centre has everybody's hand-in of every exam. */
+  async delivered() {
+    for (const sitting of this.sittings) {
+      await eventually(async () => assert.equal((await this.#attempts(sitting)).filter((one) => one.submission).length, this.candidates.length), 180);
+    }
+  }
+
+  /** Closes the exams, because only then does the centre show their answers. It holds every confirmed answer of each, and no other. */
   async judge() {
+    await this.delivered();
+    for (const exam of this.#open.splice(0)) await eventually(() => this.ctl(`exam close ${exam}`));
     let count = 0;
     for (const sitting of this.sittings) {
       const told = this.candidates.map((one) => [one.number, one.told.get(sitting)]);
-      await eventually(async () => {
-        const attempts = (await this.desk().do(`${this.program} attempt list ${sitting}`)).split("\n").map((line) => JSON.parse(line));
-        assert.deepEqual(attempts.map((one) => [one.candidate, one.responses.map(({ item, response }) => ({ item, response }))]), told);
-        assert.ok(attempts.every((one) => one.submission));
-      }, 180);
+      const attempts = await eventually(() => this.#attempts(sitting));
+      assert.deepEqual(attempts.map((one) => [one.candidate, one.responses.map(({ item, response }) => ({ item, response }))]), told);
       count += told.flatMap(([, answers]) => answers).length;
     }
-    const last = this.sittings.at(-1);
-    await eventually(async () => {
-      await this.ctl(`result score ${last}`);
-      assert.match(await this.desk().do(`${this.program} sitting reconcile ${last}`), /balances\s*$/u);
-    });
+    if (!this.byBatch) {
+      await eventually(async () => assert.match(await this.desk().do(`${this.program} sitting reconcile ${this.sittings.at(-1)}`), /balances\s*$/u));
+    }
     console.log(`  ${count} confirmed answers: all at the centre, once`);
   }
 

@@ -74,7 +74,7 @@ export async function disksAndTheWatchdog() {
   await doctor(machine, /^Ready/mu);
   await override(machine, "pariksha-node", "");
   await board.handIn();
-  await board.judge();
+  await board.delivered();
 }
 
 export async function bundlesAndTheDashboard() {
@@ -90,6 +90,7 @@ export async function bundlesAndTheDashboard() {
   }
   await board.candidates[0].begin(board.sittings.at(-1), { again: true });
   await board.candidates[0].handIn();
+  await board.judge();
   await board.ctl("incident seen");
   for (const { title, targets } of JSON.parse(readFileSync("deploy/monitoring/dashboard.json", "utf8")).panels) {
     assert.notDeepEqual(await query(targets[0].expr), [], title);

@@ -21,8 +21,8 @@ const machines = {};
 const named = (names) => names.map((name) => machines[name]);
 const desk = () => machines["centre-a"];
 
-/** `installReleased` sets both anew for each release. */
-let board, oldVersion;
+/** `installReleased` sets these anew for each release. */
+let board, oldRelease, oldVersion;
 
 const isCoordinator = ({ name }) => name.startsWith("centre");
 const unitOf = (machine) => (isCoordinator(machine) ? "pariksha-coordinator" : "pariksha-node");
@@ -42,8 +42,19 @@ const packageReleased = () => sh(`rm -rf ${WORK}/released; mkdir ${WORK}/release
     dpkg-deb --root-owner-group --build $tree ${WORK}/released
   done`);
 
-async function installReleased(program) {
-  board = new Board(desk);
+/** Lets the board give its commands with a release's program, as long as the machine at its desk runs that. */
+function useReleased() {
+  board.program = "sudo /opt/released as-ctl";
+  board.byBatch = oldRelease === RELEASES.format_2;
+  if (oldRelease === RELEASES.format_4) board.importing = "roster import";
+}
+
+const useNew = (atBoard = board) => Object.assign(atBoard, { program: "sudo parikshactl", byBatch: false, importing: "candidate import" });
+
+async function installReleased(release) {
+  const program = programOf(release);
+  [board, oldRelease] = [new Board(desk), release];
+  useReleased();
   oldVersion = await sh(`zstd -qdc ${program} | install /dev/stdin ${WORK}/program; ${WORK}/program as-node --version | cut -d' ' -f2`);
   await packageReleased();
   for (const [place, name] of [...CENTRE, ...Object.values(DISTRICTS).flat()].entries()) {
@@ -149,20 +160,26 @@ async function duringAnExam() {
   await eventually(async () => assert.match((await desk().try("sudo pariksha-coordinator upgrade")).all, /within three days|is open/u));
 }
 
-/** There is an exam with both versions at the centre, and one after going back. */
+/** There is an exam with both versions at the centre, if both know exams, and one after going back. */
 async function oneByOneAndBack() {
+  const knowsExams = !board.byBatch;
+  await board.endExam();
   await switchTo(NEW, ["centre-a", "centre-b"]);
-  await sitAnExam();
+  useNew();
+  if (knowsExams) await sitAnExam();
   assert.match((await desk().try("sudo parikshactl upgrade finish")).all, /not finished: machine 3 /u);
   await switchTo(oldVersion, ["centre-b", "centre-a"]);
+  useReleased();
   await eventually(() => board.ctl("district list"));
   await sitAnExam();
   await board.judge();
+  await board.endExam();
 }
 
 /** Each district's second node switches without --force, although its peer no longer answers the old version. */
 async function finish() {
   await switchTo(NEW, CENTRE);
+  useNew();
   assert.match(await eventually(() => desk().follow("sudo parikshactl upgrade finish")), /The upgrade is finished/u);
   await eventually(async () => assert.match((await desk().try("sudo pariksha-coordinator upgrade --back --force")).all, /before-upgrade\.backup/u));
   assert.equal(await runs(desk()), NEW);
@@ -180,7 +197,7 @@ async function fromPackagesOf(release) {
   const program = programOf(release);
   if (!existsSync(program)) return skip(program);
   try {
-    await installReleased(program);
+    await installReleased(release);
     for (const stage of [byTheTimer, duringAnExam, oneByOneAndBack, finish]) {
       await stage();
       console.log(`  from ${oldVersion}: ${stage.name}`);
@@ -218,12 +235,14 @@ export async function fromAnInstallationByHand() {
   await byHand(centre, "coordinator",
     `init --cluster Old --link-address ${centre.address}:7400 --ops-address ${centre.address}:7500 --cluster-key /etc/pariksha/cluster.key`);
   const old = new Board(() => centre, "sudo /opt/released as-ctl --context /var/lib/pariksha-coordinator/ops.json");
+  old.byBatch = true;
   await eventually(() => old.ctl("district add Old"));
   const { token } = await old.ctl("node token old-1 --district Old");
   await byHand(node, "node",
     `join --token ${token} --coordinator ${centre.address}:7400 --link-address ${node.address}:7411 --public-url https://${node.address}:8443`);
   await old.enrol({ Old: [`${node.address}:8443`] });
   await sitAnExam(old);
+  await old.endExam();
 
   for (const machine of [centre, node]) {
     const own = { "pariksha-node": unitOf(machine) };
@@ -231,7 +250,7 @@ export async function fromAnInstallationByHand() {
     await machine.follow(`sudo apt install ./${unitOf(machine)}`);
     assert.match(await machine.follow("sudo pariksha-node setup", own), /keeps its data.*^Ready/msu);
   }
-  old.program = "sudo parikshactl";
+  useNew(old);
   assert.match(await centre.follow("sudo parikshactl upgrade finish"), /The upgrade is finished/u);
   await sitAnExam(old);
   await old.judge();

@@ -80,9 +80,9 @@ export async function openHall() {
 
   const questions = Array.from({ length: QUESTIONS }, (_, index) => `${index + 1},number,1,Type a number.\n`);
   writeFileSync(`${WORK}/paper.csv`, `item,kind,key,stem\n${questions.join("")}`);
-  writeFileSync(`${WORK}/roster.csv`, `number,name,district,access_code,venue,hall,seat\n${WHO.candidate},Asha Patil,Pune,${WHO.code},Modern College,Hall 1,A1\n`);
+  writeFileSync(`${WORK}/applicants.csv`, `number,name,district,access_code,venue,hall,seat\n${WHO.candidate},Asha Patil,Pune,${WHO.code},Modern College,Hall 1,A1\n`);
   await ctl("exam create tet --title Exam");
-  await ctl("candidate import roster.csv --exam tet");
+  await ctl("candidate import applicants.csv --exam tet");
   const { paper } = JSON.parse(await ctl("paper import paper.csv --title Paper"));
   await ctl(`sitting create --exam tet --paper ${paper} --title Exam --opens now --closes +4h --duration 180m --districts all`);
   await eventually(() => ctl("exam set tet --lock yes"));

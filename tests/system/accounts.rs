@@ -9,12 +9,12 @@ use protocol::role::Role;
 use reqwest::StatusCode;
 use tests::{
     cluster::{Cluster, PATIENCE, eventually},
-    crowd::{self, Pace, by_batch::Plan},
+    crowd::{self, Pace},
     exam::Exam,
     oracle,
 };
 
-use crate::staff::{PASSWORD, Person, both, ops, refused, rows, stderr};
+use crate::staff::{PASSWORD, Person, both, close, ops, refused, rows, stderr};
 
 type Officers<'a> = [Person<'a>; 2];
 type Staff<'a> = BTreeMap<Role, Person<'a>>;
@@ -46,8 +46,8 @@ async fn people_do_what_their_roles_allow_and_nothing_else() -> Result<()> {
         .await?;
         staff.insert(role, invited(&cluster, &officers, role.name()).await?);
     }
-    officers_need_a_fresh_code(&officers[0]).await?;
-    verdicts_wait_for_the_end_of_the_exam(&cluster, &officers, &staff).await?;
+    officers_need_a_fresh_code(&staff[&Role::Officer]).await?;
+    verdicts_wait_for_the_closing(&cluster, &officers, &staff).await?;
     a_district_sees_only_itself(&staff[&Role::District]).await?;
     two_officers_bring_somebody_back_or_put_them_out(&cluster, &officers).await?;
     five_wrong_tries_are_five_at_all_coordinators(&cluster).await?;
@@ -93,29 +93,24 @@ async fn login(person: &Person<'_>, typed: &str) -> Result<()> {
 }
 
 async fn officers_need_a_fresh_code(officer: &Person<'_>) -> Result<()> {
-    let app = officer.app.as_ref().context("an app")?;
     refused(login(officer, PASSWORD).await, "six digits")?;
     refused(
         login(officer, &format!("{PASSWORD}\n12345")).await,
         "the code is wrong",
     )?;
-    let typed = format!("{PASSWORD}\n{}", app.generate(app.next_step_current()));
+    let typed = format!("{PASSWORD}\n{}", officer.fresh_code()?);
     login(officer, &typed).await?;
     refused(login(officer, &typed).await, "used already")
 }
 
-async fn verdicts_wait_for_the_end_of_the_exam(
+async fn verdicts_wait_for_the_closing(
     cluster: &Cluster,
     officers: &Officers<'_>,
     staff: &Staff<'_>,
 ) -> Result<()> {
-    let (exam, sign_ins) = (Arc::new(Exam::made(3)), crowd::by_batch::enrol(cluster, 1).await?);
-    let sitting = Plan::default()
-        .make(
-            cluster,
-            &crowd::import_paper(cluster, "paper.csv", &exam.csv).await?,
-        )
-        .await?;
+    let (exam, sign_ins) = (Arc::new(Exam::made(3)), crowd::enrol(cluster, 1).await?);
+    let paper = crowd::import_paper(cluster, "paper.csv", &exam.csv).await?;
+    let sitting = crowd::plan(cluster, crowd::EXAM, &paper, ["now", "+3h", "60m"]).await?;
     both(officers, "paper release 1v1").await?;
     crowd::wait_until_startable(cluster, &sign_ins, sitting).await?;
     let pace = Pace {
@@ -125,17 +120,15 @@ async fn verdicts_wait_for_the_end_of_the_exam(
     };
     crowd::sit_all(cluster, &sign_ins[1..], sitting, &exam, &pace).await?;
     oracle::all_is_delivered(cluster).await?;
-    ops(cluster, "result score 1").await?;
-    for command in [
-        "result score 1",
-        "result export 1",
-        "sitting analyse 1",
-        "result normalise --sittings 1",
-    ] {
-        refused(officers[0].ctl(command).await, "can still answer")?;
+    for command in ["sitting analyse 1", "marks review 1"] {
+        refused(officers[0].ctl(command).await, "stays sealed")?;
+        refused(ops(cluster, command).await, "stays sealed")?;
     }
+    refused(officers[0].ctl("exam results tet").await, "has no result until")?;
+    refused(close(officers, crowd::EXAM).await, "still runs")?;
     crowd::sit_all(cluster, &sign_ins[..1], sitting, &exam, &pace).await?;
     oracle::all_is_delivered(cluster).await?;
+    close(officers, crowd::EXAM).await?;
     both(
         officers,
         &format!(
@@ -144,10 +137,10 @@ async fn verdicts_wait_for_the_end_of_the_exam(
         ),
     )
     .await?;
-    let scored = officers[0].ctl("result score 1").await?;
+    let analysis = officers[0].ctl("sitting analyse 1").await?;
     ensure!(
-        scored["scored"] == sign_ins.len() && scored["key_version"] == 2,
-        "{scored}"
+        analysis["items"][0]["candidates"] == sign_ins.len() && analysis["key_version"] == 2,
+        "{analysis}"
     );
     let marks = cluster.file("marks.csv", "sitting,item,script,marks\n")?;
     refused(
@@ -245,7 +238,7 @@ async fn strict_mode_takes_the_exam_from_the_shared_token(
     both(
         officers,
         &format!(
-            "token add prometheus --role metrics --out {}",
+            "token add prometheus --roles metrics --out {}",
             cluster.path("prometheus").display()
         ),
     )
@@ -258,21 +251,12 @@ async fn strict_mode_takes_the_exam_from_the_shared_token(
 
     both(officers, "cluster strict on").await?;
     ops(cluster, "node list").await?;
-    refused(ops(cluster, "result score 1").await, "strict mode")?;
-    refused(
-        ops(
-            cluster,
-            &format!(
-                "cluster strict off --officer-token {}",
-                cluster.path("Asha.secret").display()
-            ),
-        )
-        .await,
-        "strict mode",
-    )?;
+    for command in ["exam create other --title Other", "cluster strict off"] {
+        refused(ops(cluster, command).await, "strict mode")?;
+    }
     let refusals = officers[0].ctl("audit list --find refused --by ops").await?;
     ensure!(
-        rows(&refusals).any(|entry| entry["operation"] == "score sitting"),
+        rows(&refusals).any(|entry| entry["operation"] == "create exam"),
         "{refusals}"
     );
     both(officers, "cluster strict off").await

@@ -29,11 +29,8 @@ async fn each_trouble_is_an_alarm_while_it_lasts() -> anyhow::Result<()> {
         .districts(&["mumbai", "pune", "nashik"])
         .start()
         .await?;
-    let (exam, sign_ins) = (
-        Arc::new(Exam::made(3)),
-        crowd::by_batch::enrol(&cluster, 1).await?,
-    );
-    let sitting = crowd::by_batch::open_sitting(&cluster, &exam, "60m").await?;
+    let (exam, sign_ins) = (Arc::new(Exam::made(3)), crowd::enrol(&cluster, 1).await?);
+    let sitting = crowd::open_sitting(&cluster, &exam, "60m").await?;
     crowd::wait_until_startable(&cluster, &sign_ins, sitting).await?;
     centre_shows(&cluster, "all is well", |status| {
         let pune = node(status, "pune-1");
@@ -74,10 +71,8 @@ async fn each_trouble_is_an_alarm_while_it_lasts() -> anyhow::Result<()> {
     .await?;
 
     let paper = crowd::import_paper(&cluster, "later.csv", &exam.csv).await?;
-    let later = format!(
-        "sitting create --paper {paper} --title Later --opens +9h --closes +10h --duration 60m --districts all"
-    );
-    cluster.ctl(&later.split(' ').collect::<Vec<_>>()).await?;
+    crowd::register(&cluster, "later", &crowd::applicants(&cluster, 1)).await?;
+    crowd::plan(&cluster, "later", &paper, ["+9h", "+10h", "60m"]).await?;
     centre_shows(&cluster, "Pune lacks the second exam", |status| {
         has_alarms(status, &[ONE_DISK, EXPIRED, NO_SITTING])
     })

@@ -17,11 +17,12 @@ async fn bad_input_is_refused_in_words_and_loses_nothing() -> anyhow::Result<()>
 }
 
 async fn malformed_rows_are_listed_by_line(cluster: &Cluster) -> anyhow::Result<()> {
-    let roster = "number,name,roll,district,batch,extra_minutes_per_hour\n\
-                  900001,Good Row,R-1,pune,,0\nnot-a-number,Bad,R-2,pune,,0\n900003,Lost,R-3,atlantis,,0\n900001,Twice,R-4,pune,,0\n";
-    let file = cluster.file("bad-roster.csv", roster)?;
-    let codes = cluster.path("bad-codes.csv");
-    let import = ["roster", "import", &file, "--codes", &codes.to_string_lossy()];
+    cluster.ctl(&["exam", "create", "tet", "--title", "TET"]).await?;
+    let list = "number,name,roll,district,extra_minutes_per_hour\n\
+                900001,Good Row,R-1,pune,0\nnot-a-number,Bad,R-2,pune,0\n900003,Lost,R-3,atlantis,0\n900001,Twice,R-4,pune,0\n";
+    let file = cluster.file("bad-list.csv", list)?;
+    let codes = cluster.path("bad-codes.csv").display().to_string();
+    let import = ["candidate", "import", &file, "--exam", "tet", "--codes", &codes];
     let output = cluster.ctl_output(&import).await?;
     assert_eq!(output.status.code(), Some(INPUT_HAS_ERRORS));
     let words = format!(
@@ -80,7 +81,7 @@ fn a_reader_that_goes_away_is_no_failure() -> anyhow::Result<()> {
 async fn unknown_things_at_the_centre(cluster: &Cluster) -> anyhow::Result<()> {
     for arguments in [
         &["paper", "release", "7v1"][..],
-        &["result", "score", "77"],
+        &["sitting", "analyse", "77"],
         &["node", "invite", "x", "--district", "atlantis"],
     ] {
         let output = cluster.ctl_output(arguments).await?;

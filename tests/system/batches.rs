@@ -1,11 +1,11 @@
-//! The console shows rosters and sittings by batch only in a cluster that has some, and there they work as they were released.
+//! Every link of the console leads to a page, and only the form of a class test speaks of batches.
 
 use std::{collections::BTreeSet, fs};
 
 use anyhow::{Context, Result, ensure};
 use reqwest::{Method, header};
 use serde_json::Value;
-use tests::{binary::Release, cluster::Cluster, crowd};
+use tests::cluster::Cluster;
 
 /// The console of the first coordinator, signed in with the operators' token.
 struct Console {
@@ -39,66 +39,16 @@ impl Console {
         ensure!(status.is_success(), "{address}: {status}: {text}");
         Ok(text)
     }
-
-    async fn shows(&self, address: &str, words: &str) -> Result<()> {
-        let html = self.send(Method::GET, address).await?;
-        ensure!(html.contains(words), "{address} lacks {words}: {html}");
-        Ok(())
-    }
-}
-
-/// Each row of a table of results up to the digest of the answers, which is before the policy for late ones.
-fn marks(csv: &str) -> Vec<Vec<&str>> {
-    let rows = csv.lines().skip(1);
-    rows.map(|row| row.split(',').take(11).collect()).collect()
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_console_shows_and_scores_the_sittings_that_format_3_stored() -> Result<()> {
-    let Some(archive) = Release::Format3.data()? else {
-        return Ok(());
-    };
-    let cluster = Cluster::whole().released_data(&archive).start().await?;
-    let console = Console::of(&cluster).await?;
-    for (address, words) in [
-        ("/today", r#"href="/batches""#),
-        ("/results", r#"href="/results/1/arrived""#),
-        ("/marking", r#"href="/marking/2""#),
-        ("/sittings/1", r#"href="/batches" aria-current"#),
-        ("/sittings/new", "Everybody on the roster"),
-        ("/candidates/1019", "Take off the roster"),
-        ("/candidates/cards", "Show the cards"),
-        ("/marking/2/progress", "Your marks"),
-        ("/results/1/arrived/content", "Next: score"),
-        ("/results/1/score/content", "by version 2 of the key"),
-        ("/results/1/analysis/content", "Distribution of marks"),
-        ("/results/1/merit/content", "Teacher 1<"),
-    ] {
-        console.shows(address, words).await?;
-    }
-    for sitting in [1, 2] {
-        // The release stored no scores under this policy, so these are computed now. It has no late answers.
-        console
-            .send(Method::POST, &format!("/results/{sitting}/scores?late=on"))
-            .await?;
-        let address = format!("/results/{sitting}/files/results?format=csv");
-        let now = console.send(Method::GET, &address).await?;
-        let then =
-            fs::read_to_string(archive.with_file_name(format!("expected/sitting-{sitting}/results.csv")))?;
-        assert!(now.contains("count-late"), "{now}");
-        assert_eq!(marks(&now), marks(&then));
-    }
-    Ok(())
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn no_page_speaks_of_batches_until_there_is_a_roster() -> Result<()> {
+async fn every_link_leads_to_a_page_without_batches_or_rosters() -> Result<()> {
     let cluster = Cluster::builder().districts(&["pune"]).start().await?;
     let console = Console::of(&cluster).await?;
-    console.shows("/sittings/new", "Create an exam first").await?;
+    let form = console.send(Method::GET, "/sittings/new").await?;
+    assert!(form.contains("Create an exam first"), "{form}");
     console.send(Method::POST, "/exams?name=tet&title=TET").await?;
-    let older = "/sittings /sittings/new /marking /results /objections /candidates/cards /candidates?q=asha";
-    let mut waiting: Vec<_> = older.split(' ').map(str::to_owned).collect();
+    let mut waiting = Vec::from(["/sittings", "/sittings/new", "/candidates?q=asha"].map(str::to_owned));
     // The operators' token has no account.
     let mut seen = BTreeSet::from(["/me".to_owned()]);
     while let Some(address) = waiting.pop() {
@@ -109,7 +59,7 @@ async fn no_page_speaks_of_batches_until_there_is_a_roster() -> Result<()> {
         if !html.starts_with("<!doctype") {
             continue;
         }
-        // In the fields for a class test, a batch is a part of the class and needs no roster.
+        // In the fields for a class test, a batch is a part of the class.
         if let Some((from, to)) = html.find("contents now").zip(html.find("contents later")) {
             html.replace_range(from..to, &html[from..to].to_lowercase().replace("batch", ""));
         }
@@ -125,7 +75,5 @@ async fn no_page_speaks_of_batches_until_there_is_a_roster() -> Result<()> {
     for address in ["/exams/tet", "/portal", "/people", "/papers"] {
         assert!(seen.contains(address), "no link leads to {address}");
     }
-    crowd::by_batch::enrol(&cluster, 1).await?;
-    console.shows("/today", r#"href="/batches""#).await?;
-    console.shows("/batches", "Import a roster").await
+    Ok(())
 }

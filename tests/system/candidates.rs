@@ -1,5 +1,5 @@
 //! The board removes and moves candidates before and during an exam, with and without the line. Nodes forget whom they do not need, and
-//! every acknowledged answer is scored.
+//! every acknowledged answer is kept on an answer sheet.
 
 use std::fs;
 
@@ -16,6 +16,8 @@ use tests::{
     exam::Exam,
     oracle,
 };
+
+use crate::staff::ops;
 
 const NAMES: [&str; 5] = [
     "Removed Early",
@@ -37,8 +39,8 @@ async fn removed_candidates_leave_the_nodes_and_lose_no_answer() -> anyhow::Resu
         .zip(NAMES)
         .map(|(number, name)| format!("{number},{name},mumbai"))
         .collect();
-    let sign_ins =
-        crowd::by_batch::enrol_roster(&cluster, format!("number,name,district\n{}", rows.join("\n"))).await?;
+    let list = format!("number,name,district\n{}", rows.join("\n"));
+    let sign_ins = crowd::register(&cluster, crowd::EXAM, &list).await?;
     import_photos(&cluster).await?;
     nodes_hold(&cluster, &[1, 2, 3, 4, 5]).await?;
     remove(&cluster, "1").await?;
@@ -50,7 +52,7 @@ async fn removed_candidates_leave_the_nodes_and_lose_no_answer() -> anyhow::Resu
     remove(&cluster, "2").await?;
 
     let exam = Exam::made(3);
-    let sitting = crowd::by_batch::open_sitting(&cluster, &exam, "60m").await?;
+    let sitting = crowd::open_sitting(&cluster, &exam, "60m").await?;
     crowd::wait_until_startable(&cluster, &sign_ins[2..], sitting).await?;
     let mut clients = vec![begin(&cluster, &sign_ins[2], sitting).await?];
     let mut waiting = client(&cluster, &sign_ins[4])?;
@@ -93,22 +95,28 @@ async fn removed_candidates_leave_the_nodes_and_lose_no_answer() -> anyhow::Resu
     }
     let memories = clients
         .into_iter()
-        .map(|client| (client.memory.candidate, client.memory));
-    oracle::judge(&cluster, &exam, &memories.collect(), sitting).await?;
+        .map(|client| (client.memory.candidate, client.memory))
+        .collect();
+    oracle::acknowledged_is_there(&cluster, &memories, sitting).await?;
+    the_centre_still_knows_who_sat(&cluster).await?;
+    oracle::close(&cluster, sitting).await?;
+    oracle::merged_attempts_are_what_was_told(&cluster, &memories, sitting).await?;
+    oracle::report_balances(&cluster, sitting).await?;
     nodes_hold(&cluster, &[3, 4, 5]).await?;
-    the_centre_still_knows_who_sat(&cluster).await
+    only_those_who_began_are_disqualified(&cluster).await
+}
+
+async fn only_those_who_began_are_disqualified(cluster: &Cluster) -> anyhow::Result<()> {
+    let (absent, sat) = (json!(["absent", null]), json!(["disqualified", "2"]));
+    for (number, wanted) in (1..).zip([&absent, &absent, &sat, &sat, &absent]) {
+        let explained = ops(cluster, &format!("exam explain tet {number}")).await?;
+        let found = json!([explained["result"]["status"], explained["questions"][0]["marks"]]);
+        ensure!(found == *wanted, "{explained}");
+    }
+    Ok(())
 }
 
 async fn the_centre_still_knows_who_sat(cluster: &Cluster) -> anyhow::Result<()> {
-    let results = cluster
-        .local(&["ctl", "result", "export", "1", "--format", "csv"])
-        .await?;
-    let results = String::from_utf8(results.stdout)?;
-    assert_eq!(
-        NAMES.map(|name| results.contains(name)),
-        [false, false, true, true, false],
-        "{results}"
-    );
     let found = cluster.ctl(&["candidate", "find", "patil", "sunita"]).await?;
     ensure!(
         found["total"] == 1 && found["candidates"][0]["removed"]["reason"] == "not eligible",
@@ -154,7 +162,7 @@ async fn import_photos(cluster: &Cluster) -> anyhow::Result<()> {
     let photos = photos.collect::<anyhow::Result<Vec<_>>>()?;
     let stranger = cluster.file("99.jpg", b"\xff\xd8\xff a face")?;
     for node in cluster.nodes_of("mumbai") {
-        eventually("the node has the roster", PATIENCE, || async {
+        eventually("the node has the candidates", PATIENCE, || async {
             let [names, _] = names_and_photos(&node).map_err(|error| error.to_string())?;
             (names.len() == NAMES.len())
                 .then_some(())

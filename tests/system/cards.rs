@@ -6,10 +6,12 @@ use anyhow::Context;
 use serde_json::{Value, json};
 use tests::{binary, cluster::Cluster, crowd, exam::Exam};
 
-const ROSTER: &str = "number,name,roll,district,batch,disability,slot,centre,seat\n\
-    27001,ज्ञानेश्वरी कुलकर्णी,R-1,pune,,yes,9 to 11,जिल्हा परिषद शाळा,B-1\n\
-    27002,Asha Patil,R-2,mumbai,,no,9 to 11,Municipal School 4,B-1\n\
-    27003,श्रीकृष्ण गोऱ्हे,R-3,nashik,,no,9 to 11,Municipal School 5,\n";
+const APPLICANTS: &str = "number,name,roll,district,disability,venue,seat\n\
+    27001,ज्ञानेश्वरी कुलकर्णी,R-1,pune,yes,जिल्हा परिषद शाळा,1\n\
+    27002,Asha Patil,R-2,mumbai,no,Municipal School 4,1\n\
+    27003,श्रीकृष्ण गोऱ्हे,R-3,nashik,no,Municipal School 5,1\n";
+const VENUES: &str = "district,venue,seats,accessible\n\
+    pune,जिल्हा परिषद शाळा,10,yes\nmumbai,Municipal School 4,10,no\nnashik,Municipal School 5,10,no\n";
 
 /// A black PNG.
 const ONE_PIXEL: &[u8] = b"\x89PNG\x0d\x0a\x1a\x0a\0\0\0\x0dIHDR\0\0\0\x01\0\0\0\x01\x08\0\0\0\0\x3a\x7e\x9bU\0\0\0\x0aIDATx\x9cc\x60\0\0\0\x02\0\x01H\xaf\xa4q\0\0\0\0IEND\xaeB\x60\x82";
@@ -21,20 +23,21 @@ async fn cards_are_made_from_the_codes_of_an_import() -> anyhow::Result<()> {
         .districts(&["mumbai", "pune", "nashik"])
         .start()
         .await?;
-    let sign_ins = crowd::by_batch::enrol_roster(&cluster, ROSTER.to_owned()).await?;
-    let sitting = crowd::by_batch::open_sitting(&cluster, &Exam::made(3), "60m")
+    cluster.file("venues.csv", VENUES)?;
+    ctl(&cluster, "venue import @venues.csv").await?;
+    let sign_ins = crowd::register(&cluster, crowd::EXAM, APPLICANTS).await?;
+    let sitting = crowd::open_sitting(&cluster, &Exam::made(3), "60m")
         .await?
         .to_string();
     let text = |name: &str| cluster.path(name).to_string_lossy().into_owned();
-    let (codes, out) = (text("codes.csv"), text("cards.pdf"));
+    let (codes, out) = (text("tet-codes.csv"), text("cards.pdf"));
     let cards = |codes: &str| {
         let arguments = ["candidate", "cards", "--language", "mr", "--sitting", &sitting];
         let files = ["--codes", codes, "--out", &out];
         [&arguments[..], &files[..]].concat().join("\n")
     };
-    // The roster that was imported has no codes: nobody can have a card, and nothing is written.
-    let roster = text("roster.csv");
-    let refused = cards(&roster);
+    // The list that was imported has no codes: nobody can have a card, and nothing is written.
+    let refused = cards(&text("tet-applicants.csv"));
     let refused = cluster.ctl_output(&refused.lines().collect::<Vec<_>>()).await?;
     assert_eq!(refused.status.code(), Some(5));
     let said = String::from_utf8_lossy(&refused.stderr).into_owned();
@@ -61,17 +64,17 @@ async fn cards_are_made_from_the_codes_of_an_import() -> anyhow::Result<()> {
         .collect();
     assert_eq!(pages.len(), 3);
     for sign_in in &sign_ins {
-        let line = ROSTER
+        let line = APPLICANTS
             .lines()
             .find(|line| line.starts_with(&sign_in.candidate.to_string()));
         let fields: Vec<&str> = line
-            .context("everybody of the roster signs in")?
+            .context("everybody of the list signs in")?
             .split(',')
             .collect();
         let page = pages.iter().find(|page| page.contains(&dense(fields[1])));
         let page = page.with_context(|| format!("no card for {}", fields[1]))?;
-        let minutes = if fields[5] == "yes" { "80" } else { "60" };
-        for wanted in [&sign_in.code, fields[7], minutes, &format!("/#c={}", fields[0])] {
+        let minutes = if fields[4] == "yes" { "80" } else { "60" };
+        for wanted in [&sign_in.code, fields[5], minutes, &format!("/#c={}", fields[0])] {
             assert!(page.contains(&dense(wanted)), "{wanted} is not on {page}");
         }
     }
@@ -108,24 +111,21 @@ fn says(pdf: &Path, wanted: &[&str]) -> anyhow::Result<()> {
 async fn a_card_has_todays_name_and_only_a_code_that_works() -> anyhow::Result<()> {
     binary::pariksha_cards();
     let cluster = Cluster::builder().districts(&["pune"]).start().await?;
-    crowd::by_batch::enrol_roster(
-        &cluster,
-        "number,name,district\n1,Asha,pune\n2,Ravi,pune\n".into(),
-    )
-    .await?;
-    let sitting = crowd::by_batch::open_sitting(&cluster, &Exam::made(3), "60m").await?;
+    let list = "number,name,district\n1,Asha,pune\n2,Ravi,pune\n";
+    crowd::register(&cluster, crowd::EXAM, list).await?;
+    let sitting = crowd::open_sitting(&cluster, &Exam::made(3), "60m").await?;
     cluster.file("name.csv", "number,name\n1,Usha\n")?;
     cluster.file("lost.csv", "number\n2\n")?;
-    ctl(&cluster, "roster import @name.csv").await?;
+    ctl(&cluster, "candidate import @name.csv --exam tet").await?;
     ctl(
         &cluster,
-        "roster import @lost.csv --replace-codes --codes @new.csv",
+        "candidate import @lost.csv --exam tet --replace-codes --codes @new.csv",
     )
     .await?;
 
     let made = ctl(
         &cluster,
-        &format!("candidate cards @codes.csv --sitting {sitting} --out @old.pdf"),
+        &format!("candidate cards @tet-codes.csv --sitting {sitting} --out @old.pdf"),
     )
     .await?;
     assert_eq!((&made["cards"], &made["replaced_code"]), (&json!(1), &json!([2])));
@@ -141,7 +141,7 @@ async fn a_card_has_todays_name_and_only_a_code_that_works() -> anyhow::Result<(
     );
     ctl(
         &cluster,
-        &format!("candidate cards @new.csv @codes.csv --sitting {sitting} --each --out @each"),
+        &format!("candidate cards @new.csv @tet-codes.csv --sitting {sitting} --each --out @each"),
     )
     .await?;
     let new = fs::read_to_string(cluster.path("new.csv"))?;

@@ -138,29 +138,19 @@ async fn start_all_again(cluster: &Cluster) -> anyhow::Result<()> {
     are_ready(cluster, "all are up on what was emptied").await
 }
 
-/// Candidates are entered while others sit, one in each district.
-async fn enters_later(cluster: &Cluster, first: u32) -> anyhow::Result<()> {
+/// Creates an exam with one new candidate in each district.
+async fn enters_later(cluster: &Cluster, exam: &str, first: u32) -> anyhow::Result<()> {
     let districts = local::demo::plan::DISTRICTS.iter().zip(first..);
     let lines = districts
         .map(|((district, _), number)| format!("{number},Resident {number},L-{number},{district}\n"));
-    let roster = format!("number,name,roll,district\n{}", lines.collect::<String>());
-    let roster = cluster.file(&format!("roster-{first}.csv"), roster)?;
-    let codes = cluster.path(format!("codes-{first}.csv"));
-    let _ = fs::remove_file(&codes);
-    let import = ["roster", "import", &roster, "--codes", &codes.to_string_lossy()];
-    cluster.ctl(&import).await.map(drop)
+    let list = format!("number,name,roll,district\n{}", lines.collect::<String>());
+    crowd::register(cluster, exam, &list).await.map(drop)
 }
 
 /// A sitting of the evening, which no copy of the morning knows.
 async fn plans_another(cluster: &Cluster) -> anyhow::Result<SittingId> {
     let paper = crowd::import_paper(cluster, "evening.csv", &Exam::made(2).csv).await?;
-    let plan = crowd::by_batch::Plan {
-        title: "Evening",
-        opens: "+4h",
-        closes: "+6h",
-        ..crowd::by_batch::Plan::default()
-    };
-    plan.make(cluster, &paper).await
+    crowd::plan(cluster, "evening", &paper, ["+4h", "+6h", "60m"]).await
 }
 
 /// A machine that joins after the copy was made.
@@ -282,8 +272,8 @@ async fn nodes_follow(cluster: &Cluster) -> anyhow::Result<()> {
 async fn emptied_folders_and_a_centre_of_yesterday_lose_nothing() -> anyhow::Result<()> {
     let cluster = Cluster::whole().start().await?;
     let exam = Arc::new(Exam::made(12));
-    let sign_ins = crowd::by_batch::enrol(&cluster, 2).await?;
-    let sitting = crowd::by_batch::open_sitting(&cluster, &exam, "60m").await?;
+    let sign_ins = crowd::enrol(&cluster, 2).await?;
+    let sitting = crowd::open_sitting(&cluster, &exam, "60m").await?;
     crowd::wait_until_startable(&cluster, &sign_ins, sitting).await?;
     let (first, second): (Vec<SignIn>, Vec<SignIn>) =
         sign_ins.into_iter().partition(|one| one.candidate.0 % 2 == 0);
@@ -306,23 +296,18 @@ async fn emptied_folders_and_a_centre_of_yesterday_lose_nothing() -> anyhow::Res
         copied?;
     }
     memories.extend(crowd::sit_all(&cluster, &second, sitting, &exam, &QUICK).await?);
-    enters_later(&cluster, 9_000).await?;
+    enters_later(&cluster, "evening", 9_000).await?;
     let late = joins_late(&cluster).await?;
     let lost = plans_another(&cluster).await?;
     nodes_follow(&cluster).await?;
     put_the_centre_back(&cluster).await?;
-    eventually("the centre leads again", PATIENCE, || async {
-        let listed = cluster.ctl(&["sitting", "list"]).await;
-        let listed = listed.map_err(|error| error.to_string())?.to_string();
-        enters_later(&cluster, 9_500)
-            .await
-            .map_err(|error| error.to_string())?;
-        if listed.contains(&format!("\"id\":{lost}")) {
-            return Err(format!("it knows what came after the copy: {listed}"));
-        }
-        Ok(())
-    })
-    .await?;
+    cluster.takes_commands().await?;
+    let listed = cluster.ctl(&["sitting", "list"]).await?.to_string();
+    ensure!(
+        !listed.contains(&format!("\"id\":{lost}")),
+        "the centre knows what came after the copy: {listed}"
+    );
+    enters_later(&cluster, "night", 9_500).await?;
     for (district, _) in local::demo::plan::DISTRICTS {
         cluster.wan(district, Line::Whole).await?;
     }

@@ -4,7 +4,7 @@ use anyhow::Context;
 use serde_json::Value;
 use tests::{cluster::Cluster, exam::Exam};
 
-use crate::release::Officers;
+use crate::staff::Person;
 
 async fn ctl(cluster: &Cluster, line: &str) -> anyhow::Result<Value> {
     cluster.ctl(&line.split(' ').collect::<Vec<_>>()).await
@@ -101,8 +101,8 @@ async fn a_dry_run_changes_nothing_and_is_refused_as_the_act_is() -> anyhow::Res
         refused_alike(cluster, line).await?;
     }
 
-    Officers::add(cluster).await?;
-    let [asha, vikram] = ["Asha.token", "Vikram.token"].map(|file| format!("--officer-token {}", path(file)));
+    let officers = Person::officers(cluster).await?;
+    let [asha, balu] = officers.map(|officer| format!("--token-file {}", path(officer.name)));
     refused_alike(cluster, "paper withdraw 1v1 --reason leak").await?;
     let withdraw = format!("paper withdraw 1v1 --reason leak {asha}");
     would(cluster, &withdraw, "after-approval").await?;
@@ -112,9 +112,9 @@ async fn a_dry_run_changes_nothing_and_is_refused_as_the_act_is() -> anyhow::Res
         asked["request"].as_str().context("a request")?
     );
     refused_alike(cluster, &format!("{approve} {asha}")).await?;
-    would(cluster, &format!("{approve} {vikram}"), "at-once").await?;
+    would(cluster, &format!("{approve} {balu}"), "at-once").await?;
     assert_ne!(ctl(cluster, "paper list").await?[0]["withdrawn"], true);
-    ctl(cluster, &format!("{approve} {vikram}")).await?;
+    ctl(cluster, &format!("{approve} {balu}")).await?;
     assert_eq!(ctl(cluster, "paper list").await?[0]["withdrawn"], true);
     refused_alike(cluster, &format!("paper release 1v1 {asha}")).await
 }

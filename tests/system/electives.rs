@@ -1,8 +1,8 @@
-//! Chosen subjects from the roster to the merit list, on a paper of the greatest length.
+//! Chosen subjects from the list of applicants to the result, on a paper of the greatest length.
 
 use std::fmt::Write;
 
-use anyhow::{Context, ensure};
+use anyhow::ensure;
 use local::{
     demo::relay::Line,
     teacher::{Client, Given},
@@ -19,7 +19,9 @@ use tests::{
     oracle,
 };
 
-const ROSTER: &str = "number,name,district,medium,electives\n2,Asha,mumbai,Urdu,Science\n4,Ravi,mumbai,mr,social\n6,Ila,mumbai,,sceince\n";
+use crate::staff::rows;
+
+const APPLICANTS: &str = "number,name,district,medium,electives\n2,Asha,mumbai,Urdu,Science\n4,Ravi,mumbai,mr,social\n6,Ila,mumbai,,sceince\n";
 
 /// Items 1 to 200 are for everybody, 201 to 600 science, and the rest social studies.
 fn paper() -> anyhow::Result<String> {
@@ -43,7 +45,7 @@ async fn items(client: &mut Client, sitting: SittingId) -> anyhow::Result<Vec<u1
     Ok(items)
 }
 
-/// Changes the roster, and waits until the client's node has heard of it.
+/// Changes the registration, and waits until the client's node has heard of it.
 async fn choose(cluster: &Cluster, client: &Client, elective: &str) -> anyhow::Result<()> {
     cluster
         .ctl(&[
@@ -74,10 +76,10 @@ async fn has_alarm(cluster: &Cluster) -> anyhow::Result<bool> {
 #[tokio::test(flavor = "multi_thread")]
 async fn each_is_scored_on_the_electives_that_they_began_with() -> anyhow::Result<()> {
     let cluster = Cluster::start().await?;
-    let sign_ins = crowd::by_batch::enrol_roster(&cluster, ROSTER.into()).await?;
+    let sign_ins = crowd::register(&cluster, crowd::EXAM, APPLICANTS).await?;
     let paper = crowd::import_paper(&cluster, "paper.csv", &paper()?).await?;
     let create = format!(
-        "sitting create --paper {paper} --title II --opens now --closes +3h --duration 60m --districts mumbai"
+        "sitting create --exam tet --paper {paper} --title II --opens now --closes +3h --duration 60m"
     );
     let planned = cluster.ctl(&create.split(' ').collect::<Vec<_>>()).await?;
     let ila = json!({ "count": 1, "first": [6] });
@@ -101,7 +103,7 @@ async fn each_is_scored_on_the_electives_that_they_began_with() -> anyhow::Resul
     choose(&cluster, &clients[2], "science").await?;
     ensure!(!has_alarm(&cluster).await?);
 
-    // Asha's second node has not heard of her start, and has a roster that has changed since.
+    // Asha's second node has not heard of her start, and has a registration that has changed since.
     cluster.peers("mumbai", Line::Cut).await?;
     let science: Vec<_> = (1..=600).collect();
     ensure!(items(&mut clients[0], sitting).await? == science);
@@ -136,6 +138,7 @@ async fn each_is_scored_on_the_electives_that_they_began_with() -> anyhow::Resul
         client.submit_with_retry(&"1".repeat(32), RETRY_LIMIT).await?;
     }
     oracle::all_is_delivered(&cluster).await?;
+    oracle::close(&cluster, sitting).await?;
     results(&cluster, &paper, &sitting.to_string()).await
 }
 
@@ -145,7 +148,8 @@ async fn during_the_exam(cluster: &Cluster, clients: &[Client], sitting: &str) -
         .ctl(&["candidate", "correct", "4", "--electives", "science"])
         .await?;
     ensure!(
-        late.to_string().contains("that this exam began with: social"),
+        late.to_string()
+            .contains("keeps the electives that this exam began with"),
         "{late}"
     );
     let sent = cluster
@@ -171,46 +175,32 @@ async fn during_the_exam(cluster: &Cluster, clients: &[Client], sitting: &str) -
     Ok(())
 }
 
+/// Returns a candidate's marks, their number of omitted questions, and each section's marks and missed minimum.
+async fn result_of(cluster: &Cluster, number: &str) -> anyhow::Result<Value> {
+    let explained = cluster.ctl(&["exam", "explain", crowd::EXAM, number]).await?;
+    let result = &explained["result"];
+    let omitted = rows(&explained["questions"]).filter(|question| question["verdict"] == "omitted");
+    let sections: Value = rows(&result["sections"])
+        .map(|section| json!([section["name"], section["marks"]["total"], section["missed"]]))
+        .collect();
+    Ok(json!([
+        result["marks"]["total"],
+        result["marks"]["max"],
+        omitted.count(),
+        sections
+    ]))
+}
+
 async fn results(cluster: &Cluster, paper: &str, sitting: &str) -> anyhow::Result<()> {
-    let scored = cluster.ctl(&["result", "score", sitting]).await?;
-    ensure!(!scored.to_string().contains("maxima"), "{scored}");
-    let rows = cluster
-        .ctl(&["result", "export", sitting, "--format", "json"])
-        .await?;
-    let cells = |row: &Value| {
-        json!([
-            row["total"],
-            row["max"],
-            row["omitted"],
-            row["sections"],
-            row["below_minimum"]
-        ])
-    };
-    let rows: Value = rows.as_array().context("rows")?.iter().map(cells).collect();
-    let wanted = json!([
-        [
-            "600",
-            "600",
-            0,
-            r#"{"Pedagogy":"200","Subject (science)":"400"}"#,
-            ""
-        ],
-        [
-            "550",
-            "600",
-            50,
-            r#"{"Pedagogy":"200","Subject (social)":"350"}"#,
-            ""
-        ],
-        [
-            "450",
-            "600",
-            150,
-            r#"{"Pedagogy":"200","Subject (science)":"250"}"#,
-            "Subject (science)"
-        ],
-    ]);
-    ensure!(rows == wanted, "{rows}");
+    let common = json!(["Pedagogy", "200", null]);
+    for (number, total, omitted, elective) in [
+        ("2", "600", 0, json!(["Subject (science)", "400", null])),
+        ("4", "550", 50, json!(["Subject (social)", "350", null])),
+        ("6", "450", 150, json!(["Subject (science)", "250", "300"])),
+    ] {
+        let wanted = json!([total, "600", omitted, [common, elective]]);
+        assert_eq!(result_of(cluster, number).await?, wanted);
+    }
     let analysis = cluster.ctl(&["sitting", "analyse", sitting]).await?;
     let had = [0, 200, 600].map(|place| analysis["items"][place]["candidates"].clone());
     ensure!(had == [3, 2, 1], "{had:?}");
@@ -219,10 +209,8 @@ async fn results(cluster: &Cluster, paper: &str, sitting: &str) -> anyhow::Resul
     cluster
         .ctl(&["paper", "key", "correct", paper, &correction])
         .await?;
-    let scored = cluster.ctl(&["result", "score", sitting]).await?;
-    ensure!(
-        scored.to_string().contains("different maxima: 599 for"),
-        "{scored}"
-    );
+    for (number, max) in [("2", "600"), ("4", "599")] {
+        assert_eq!(result_of(cluster, number).await?[1], max);
+    }
     Ok(())
 }

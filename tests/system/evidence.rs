@@ -42,21 +42,20 @@ async fn what_was_accepted_can_be_proved_and_carried_on_a_stick() -> anyhow::Res
         .start()
         .await?;
     let exam = Arc::new(Exam::made(10));
-    let sign_ins = crowd::by_batch::enrol(&cluster, 2).await?;
-    let sitting = crowd::by_batch::open_sitting(&cluster, &exam, "60m").await?;
+    let sign_ins = crowd::enrol(&cluster, 2).await?;
+    let sitting = crowd::open_sitting(&cluster, &exam, "60m").await?;
     crowd::wait_until_startable(&cluster, &sign_ins, sitting).await?;
-    oracle::all_is_delivered(&cluster).await?;
-    let pune = cluster.nodes_of("pune").pop().context("pune has a node")?;
-    cluster.wan("pune", Line::Cut).await?;
-    let ours: Vec<SignIn> = sign_ins
-        .into_iter()
-        .filter(|one| one.district == "pune")
-        .collect();
+    let (ours, others): (Vec<SignIn>, _) = sign_ins.into_iter().partition(|one| one.district == "pune");
     let pace = Pace {
         arrive_within: Duration::from_millis(100),
         think_at_most: Duration::from_millis(30),
         change_percent: 10,
     };
+    // The exam can be closed before its end only if everybody has handed in.
+    crowd::sit_all(&cluster, &others, sitting, &exam, &pace).await?;
+    oracle::all_is_delivered(&cluster).await?;
+    let pune = cluster.nodes_of("pune").pop().context("pune has a node")?;
+    cluster.wan("pune", Line::Cut).await?;
     let memories = crowd::sit_all(&cluster, &ours, sitting, &exam, &pace).await?;
 
     let file = a_stick_carries_a_cut_off_district(&cluster, &pune).await?;
@@ -197,7 +196,7 @@ async fn receipts_prove_what_was_handed_in(
         (&Value::Bool(true), &Value::Null),
         "{before}"
     );
-    cluster.ctl(&["result", "score", &sitting.to_string()]).await?;
+    oracle::close(cluster, sitting).await?;
     let after = cluster.ctl(&["receipt", "check", &good]).await?;
     println!("receipt check: {after}");
     assert_eq!(after["scored_from_it"], Value::Bool(true), "{after}");

@@ -212,32 +212,29 @@ async fn correct_by_hand(cluster: &Cluster) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// A sitting for everybody of the roster, which has one of the exams' people too.
-async fn beside_the_roster(cluster: &Cluster, codes: &[Row]) -> anyhow::Result<()> {
+/// A third exam has a new person, and one of the first exam's people with other details.
+async fn beside_a_third_exam(cluster: &Cluster, codes: &[Row]) -> anyhow::Result<()> {
     let before = export(cluster, "one").await?;
+    let list = "number,name,district,medium\n7,Ravi,mumbai,\n100001,Asha S Kale,mumbai,ur\n";
+    let new = crowd::register(cluster, "three", list).await?;
+    ensure!(new.len() == 1, "who has a code from an exam keeps it");
+    ensure!(export(cluster, "one").await? == before);
     cluster.file(
         "stranger.csv",
         "number,name,district\n100002,Somebody Else,mumbai\n",
     )?;
-    let stranger = refused(cluster, "roster import @stranger.csv --codes @unused.csv").await?;
-    ensure!(
-        stranger.contains("has 1 error") || stranger.contains("Om Patil"),
-        "{stranger}"
-    );
-    let by_batch = crowd::by_batch::enrol_roster(
+    let stranger = refused(
         cluster,
-        "number,name,district,medium\n7,Ravi,mumbai,\n100001,Asha S Kale,mumbai,ur\n".into(),
+        "candidate import @stranger.csv --exam three --codes @unused.csv",
     )
     .await?;
-    ensure!(by_batch.len() == 1, "who has a code from an exam keeps it");
-    ensure!(export(cluster, "one").await? == before);
-    let plan =
-        "sitting create --title Everybody --opens +9h --closes +1h --duration 60m --districts all --paper";
+    ensure!(stranger.contains("Om Patil"), "{stranger}");
+    let plan = "sitting create --exam three --title Evening --opens +9h --closes +1h --duration 60m --paper";
     let taken = refused(cluster, &format!("{plan} 2v1")).await?;
     ensure!(taken.contains("belongs to exam two"), "{taken}");
-    let paper = crowd::import_paper(cluster, "paper-roster.csv", PAPER).await?;
+    let paper = crowd::import_paper(cluster, "paper-three.csv", PAPER).await?;
     ctl(cluster, &format!("{plan} {paper}")).await?;
-    lobby(cluster, &by_batch[0], &[3]).await?;
+    lobby(cluster, &new[0], &[3]).await?;
     lobby(cluster, &sign_in(&codes[0])?, &[1, 3]).await?;
     lobby(cluster, &sign_in(&rows(cluster, "lost.csv")?[0])?, &[2])
         .await
@@ -251,7 +248,7 @@ async fn close_after_the_last_hand_in(cluster: &Cluster, asha: &SignIn) -> anyho
             .await?
             .contains("closed")
     );
-    let sealed = refused(cluster, "result score 1").await?;
+    let sealed = refused(cluster, "sitting analyse 1").await?;
     ensure!(sealed.contains("stays sealed"), "{sealed}");
     let early = refused(cluster, "exam close one --out @early").await?;
     ensure!(early.contains("still runs"), "{early}");
@@ -268,7 +265,7 @@ async fn one_person_has_one_code_and_two_exams_that_nothing_else_changes() -> an
     let codes = two_exams(&cluster).await?;
     plan_and_seat(&cluster).await?;
     correct_by_hand(&cluster).await?;
-    beside_the_roster(&cluster, &codes).await?;
+    beside_a_third_exam(&cluster, &codes).await?;
     ctl(&cluster, "paper release 1v1").await?;
     let om = sign_in(&codes[1])?;
     crowd::wait_until_startable(&cluster, std::slice::from_ref(&om), SittingId(1)).await?;
@@ -301,92 +298,53 @@ async fn one_person_has_one_code_and_two_exams_that_nothing_else_changes() -> an
     cluster.wan("mumbai", Line::Whole).await?;
     oracle::all_is_delivered(&cluster).await?;
     close_after_the_last_hand_in(&cluster, &sign_in(&codes[0])?).await?;
-    stored_scores_say_that_they_are_no_result(&cluster).await?;
-    let balance = ctl(&cluster, "sitting reconcile 1").await?;
-    ensure!(
-        balance["districts"][0]["registered"] == 2 && balance["districts"][0]["started"] == 2,
-        "{balance}"
-    );
-    let exported = cluster
-        .ctl_output(&["result", "export", "1", "--format", "csv"])
-        .await?;
-    let results = String::from_utf8(exported.stdout)?;
-    ensure!(
-        results.contains("Om Patil") && results.contains("A882"),
-        "{results}"
-    );
+    the_closed_exam_can_be_read(&cluster).await?;
     for node in cluster.plan.nodes() {
         let feed = std::fs::read(node.data.join("feed/documents"))?;
         let text = String::from_utf8_lossy(&feed);
         ensure!(text.contains("Lata Shinde") && !text.contains("Sulochana") && !text.contains("OPEN"));
     }
+    absentees_are_listed_after_the_sitting(&cluster).await
+}
+
+async fn the_closed_exam_can_be_read(cluster: &Cluster) -> anyhow::Result<()> {
+    ctl(cluster, "sitting export 1 --out @records").await?;
+    ensure!(std::fs::read_to_string(cluster.path("records/events.csv"))?.contains("answered"));
+    ctl(cluster, "marks review 1").await?;
+    ctl(cluster, "sitting analyse 1").await?;
+    let balance = ctl(cluster, "sitting reconcile 1").await?;
+    ensure!(
+        balance["districts"][0]["registered"] == 2 && balance["districts"][0]["started"] == 2,
+        "{balance}"
+    );
+    ctl(cluster, "exam results one --out @results.csv").await?;
+    let results = rows(cluster, "results.csv")?;
+    let om = ["name", "roll", "total"].map(|name| column(&results, name)[1]);
+    ensure!(om == ["Om Patil", "A882", "2"], "{results:?}");
     Ok(())
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn without_an_exam_shared_seats_and_extra_time_are_warnings_and_absentees_are_listed_in_one()
--> anyhow::Result<()> {
-    let cluster = Cluster::start().await?;
-    let roster = "number,name,district,batch,disability,centre,seat\n1,Asha,mumbai,a,yes,School,A1\n2,Ravi,mumbai,b,no,School,A1\n";
-    crowd::by_batch::enrol_roster(&cluster, roster.into()).await?;
-    crowd::import_paper(&cluster, "paper.csv", &tests::exam::Exam::made(2).csv).await?;
-    let plan = async |batch: &str, opens: &str| {
-        let line = format!(
-            "sitting create --paper 1v1 --title Same --batch {batch} --opens {opens} --closes +150m --duration 150m --districts all"
-        );
-        anyhow::Ok(ctl(&cluster, &line).await?["warnings"].to_string())
-    };
-    plan("a", "+10m").await?;
-    let shared = plan("b", "+190m").await?;
-    ensure!(
-        shared.contains("shared-seats") && shared.contains("School, seat A1"),
-        "{shared}"
-    );
-    let overlapping = plan("a", "+190m").await?;
-    ensure!(
-        overlapping.contains("extra-time-overlaps") && overlapping.contains("Same (sitting 1)"),
-        "{overlapping}"
-    );
-
-    cluster.file("list.csv", "application,name,district\nA1,Om Patil,mumbai\n")?;
-    ctl(&cluster, "exam create past --title Past").await?;
+async fn absentees_are_listed_after_the_sitting(cluster: &Cluster) -> anyhow::Result<()> {
+    cluster.file("list.csv", "application,name,district\nA1,Uma Joshi,mumbai\n")?;
+    ctl(cluster, "exam create past --title Past").await?;
     ctl(
-        &cluster,
+        cluster,
         "candidate import @list.csv --exam past --codes @past.csv",
     )
     .await?;
     ensure!(
-        refused(&cluster, "exam export past --list absentees --out @early.csv")
+        refused(cluster, "exam export past --list absentees --out @early.csv")
             .await?
             .contains("nobody is absent yet")
     );
-    crowd::import_paper(&cluster, "second.csv", &tests::exam::Exam::made(2).csv).await?;
-    ctl(&cluster, "sitting create --exam past --paper 2v1 --title Gone --opens 2020-01-01T10:00:00+05:30 --closes +1h --duration 60m").await?;
-    ensure!(column(&export(&cluster, "past --list absentees").await?, "name") == ["Om Patil"]);
-    Ok(())
-}
-
-/// Leaves sitting 1 scored. The exam's own commands need no scores, so they come first.
-async fn stored_scores_say_that_they_are_no_result(cluster: &Cluster) -> anyhow::Result<()> {
-    ctl(cluster, "sitting export 1 --out @records").await?;
-    ensure!(std::fs::read_to_string(cluster.path("records/events.csv"))?.contains("answered"));
-    for line in [
-        "marks review 1",
-        "sitting analyse 1",
-        "sitting reconcile 1",
-        "result score 1",
-        "result export 1",
-        "result normalise --sittings 1",
-    ] {
-        let output = cluster.ctl_output(&line.split(' ').collect::<Vec<_>>()).await?;
-        let warns = output
-            .stderr
-            .starts_with(b"WARNING: this is not the result of exam ");
-        assert!(
-            output.status.success() && warns == line.starts_with("result"),
-            "{line}: {output:?}"
-        );
-        assert!(!String::from_utf8_lossy(&output.stdout).contains("not the result"));
-    }
+    let paper = crowd::import_paper(cluster, "past-paper.csv", &tests::exam::Exam::made(2).csv).await?;
+    crowd::plan(
+        cluster,
+        "past",
+        &paper,
+        ["2020-01-01T10:00:00+05:30", "+1h", "60m"],
+    )
+    .await?;
+    ensure!(column(&export(cluster, "past --list absentees").await?, "name") == ["Uma Joshi"]);
     Ok(())
 }

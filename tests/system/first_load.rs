@@ -231,20 +231,16 @@ fn weighed(what: &str, bytes: usize, bytes_max: usize) -> anyhow::Result<()> {
 async fn the_page_and_a_paper_of_100_items_come_in_50_kb() -> anyhow::Result<()> {
     let cluster = Cluster::builder().districts(&["pune"]).start().await?;
     let exam = Exam::of_real_items(ITEMS)?;
-    let sign_ins = crowd::by_batch::enrol(&cluster, 1).await?;
-    let sitting = crowd::by_batch::open_sitting(&cluster, &exam, "60m").await?;
+    let sign_ins = crowd::enrol(&cluster, 1).await?;
+    let sitting = crowd::open_sitting(&cluster, &exam, "60m").await?;
     crowd::wait_until_startable(&cluster, &sign_ins, sitting).await?;
     let address = cluster.nodes_of("pune").remove(0).plain;
     let sign_in = sign_ins.iter().find(|one| one.district == "pune");
     let sign_in = sign_in.context("Pune has a candidate")?;
     let paper = load_paper(address, sign_in, 1).await?;
     let nine = crowd::import_paper(&cluster, "nine.csv", &in_nine_mediums(&exam)?).await?;
-    let later = crowd::by_batch::Plan {
-        opens: "+4h",
-        closes: "+6h",
-        ..crowd::by_batch::Plan::default()
-    };
-    later.make(&cluster, &nine).await?;
+    crowd::register(&cluster, "later", &crowd::applicants(&cluster, 1)).await?;
+    crowd::plan(&cluster, "later", &nine, ["+4h", "+6h", "60m"]).await?;
     let nine = load_paper(address, sign_in, 2).await?;
 
     let page = Page::read(address).await?;

@@ -40,8 +40,9 @@ async fn what_was_handed_in_is_scored_whatever_is_saved_afterwards() -> anyhow::
         .start()
         .await?;
     let exam = Exam::made(7);
-    let sign_ins = crowd::by_batch::enrol(&cluster, 2).await?;
-    let sitting = crowd::by_batch::open_sitting(&cluster, &exam, "60m").await?;
+    let list = "number,name,district\n1,Asha,mumbai\n2,Ravi,mumbai\n";
+    let sign_ins = crowd::register(&cluster, crowd::EXAM, list).await?;
+    let sitting = crowd::open_sitting(&cluster, &exam, "60m").await?;
     crowd::wait_until_startable(&cluster, &sign_ins, sitting).await?;
     cluster.has_durability("mumbai", "district").await?;
     let urls = address_of(&cluster, "mumbai");
@@ -51,9 +52,7 @@ async fn what_was_handed_in_is_scored_whatever_is_saved_afterwards() -> anyhow::
         sitting,
         sides,
     };
-    let mut mumbai = sign_ins.iter().filter(|one| one.district == "mumbai");
-    let mut next = || mumbai.next().context("mumbai has two candidates");
-    let (one, other) = (next()?, next()?);
+    let (one, other) = (&sign_ins[0], &sign_ins[1]);
     let mut changes = hall.begins(one).await?;
     let mut moves = hall.begins(other).await?;
     nobody_saves_in_another_district(&hall.cluster, &changes).await?;
@@ -66,6 +65,7 @@ async fn what_was_handed_in_is_scored_whatever_is_saved_afterwards() -> anyhow::
 
     let memories = Memories::from([handed_in, merged].map(|memory| (memory.candidate, memory)));
     let counts = oracle::acknowledged_is_there(&hall.cluster, &memories, sitting).await?;
+    oracle::close(&hall.cluster, sitting).await?;
     oracle::merged_attempts_are_what_was_told(&hall.cluster, &memories, sitting).await?;
     oracle::scores_are_right(&hall.cluster, &exam, &memories, sitting).await?;
     println!("hand_in: {counts}");

@@ -7,13 +7,13 @@ use local::demo::relay::Line;
 use serde_json::{Value, json};
 use tests::{
     cluster::Cluster,
-    crowd::{self, Pace, by_batch::Plan},
+    crowd::{self, Pace},
     exam::Exam,
     oracle,
 };
 
 use super::{at_node, lobby, signed_in, telephone, until, until_prepared};
-use crate::staff::{Person, both, ops, refused, rows};
+use crate::staff::{Person, both, close, ops, refused, rows};
 
 const DURATION_MS: i64 = 20 * 60_000;
 const PACE: Pace = Pace {
@@ -29,10 +29,7 @@ async fn two_districts_without_power_start_late_and_everybody_gets_the_full_time
         .districts(&["mumbai", "pune", "nagpur"])
         .start()
         .await?;
-    let (exam, all) = (
-        Arc::new(Exam::made(3)),
-        crowd::by_batch::enrol(&cluster, 4).await?,
-    );
+    let (exam, all) = (Arc::new(Exam::made(3)), crowd::enrol(&cluster, 4).await?);
     let (dark, others): (Vec<_>, Vec<_>) = all
         .iter()
         .cloned()
@@ -42,17 +39,10 @@ async fn two_districts_without_power_start_late_and_everybody_gets_the_full_time
         crowd::import_paper(&cluster, "paper.csv", &exam.csv).await?,
         Person::officers(&cluster).await?,
     );
-    both(&officers, "paper release 1v1").await?;
     // The window is over before the power comes back, so nobody waits for it.
-    let an_hour_ago = jiff::Timestamp::now() - jiff::SignedDuration::from_hours(1);
-    let sitting = Plan {
-        opens: &an_hour_ago.to_string(),
-        closes: "+30m",
-        duration: "20m",
-        ..Plan::default()
-    }
-    .make(&cluster, &paper)
-    .await?;
+    let an_hour_ago = (jiff::Timestamp::now() - jiff::SignedDuration::from_hours(1)).to_string();
+    let sitting = crowd::plan(&cluster, crowd::EXAM, &paper, [&an_hour_ago, "+30m", "20m"]).await?;
+    both(&officers, "paper release 1v1").await?;
     crowd::wait_until_startable(&cluster, &all, sitting).await?;
     until_prepared(&dark_nodes).await?;
     cluster.wan("mumbai", Line::Cut).await?;
@@ -93,6 +83,8 @@ async fn two_districts_without_power_start_late_and_everybody_gets_the_full_time
     );
 
     cluster.wan("mumbai", Line::Whole).await?;
+    oracle::all_is_delivered(&cluster).await?;
+    close(&officers, crowd::EXAM).await?;
     println!("{}", oracle::judge(&cluster, &exam, &memories, sitting).await?);
     everybody_had_the_full_time(&cluster, &dark).await?;
     ensure!(ops(&cluster, "sitting lost").await? == json!([]));
@@ -126,7 +118,7 @@ async fn the_audit_log_tells_it(cluster: &Cluster) -> Result<()> {
     let entries = cluster.ctl(&["audit", "list", "--find", "sitting 1"]).await?;
     let told: Value = rows(&entries)
         .filter(|entry| entry["operation"] != "read personal data")
-        .take(5)
+        .take(4)
         .map(|entry| json!([entry["by"], entry["operation"], entry["outcome"]]))
         .collect();
     let expected = json!([
@@ -134,7 +126,6 @@ async fn the_audit_log_tells_it(cluster: &Cluster) -> Result<()> {
         ["ops", "change sitting", "refused"],
         ["officer Asha", "change sitting", "requested"],
         ["officer Balu", "change sitting", "done"],
-        ["ops", "record scores", "done"],
     ]);
     ensure!(told == expected, "{entries:#}");
     let fields: Value = rows(&entries[3]["changes"])

@@ -1,13 +1,15 @@
 //! Each change before, during and after an exam, in fifteen sittings at once. Mumbai is connected, Pune is cut off, Nagpur is switched
 //! off, and Nashik gets a bundle. Every node must show what the preview said, also after the centre is restored from an older backup.
 
+use std::fmt::Write;
+
 use anyhow::{Context, Result, ensure};
 use local::{demo::relay::Line, teacher::Client};
 use protocol::ids::SittingId;
 use serde_json::{Value, json};
 use tests::{
     cluster::Cluster,
-    crowd::{self, RETRY_LIMIT, by_batch::Plan},
+    crowd::{self, RETRY_LIMIT, SignIn},
     exam::Exam,
     oracle,
 };
@@ -85,32 +87,32 @@ async fn every_node_has_the_deadline_that_the_preview_said() -> Result<()> {
     a_restored_centre_takes_nothing_away(&mut cluster, &backup, &cases).await
 }
 
+/// Plans a sitting for each change and phase, and registers one candidate of each district for it.
+async fn register_in_shifts(cluster: &Cluster) -> Result<(Vec<SittingId>, Vec<SignIn>)> {
+    ops(cluster, "exam create tet --title TET").await?;
+    let mut list = "number,name,district,sitting,extra_minutes_per_hour\n".to_owned();
+    let mut sittings = Vec::new();
+    for index in 0..CHANGES.len() * PHASES.len() {
+        let opens = jiff::Timestamp::now() + jiff::SignedDuration::from_mins(PHASES[index % 3]);
+        let sitting = crowd::plan(cluster, "tet", "1v1", [&opens.to_string(), "+30m", "40m"]).await?;
+        for (number, district) in (index * 4 + 1..).zip(DISTRICTS) {
+            // All have extra time, which a late start must not give twice.
+            writeln!(list, "{number},Candidate {number},{district},{sitting},15")?;
+        }
+        sittings.push(sitting);
+    }
+    Ok((sittings, crowd::import_applicants(cluster, "tet", &list).await?))
+}
+
 async fn plan(cluster: &Cluster) -> Result<Vec<Case>> {
-    // All have extra time, which a late start must not give twice.
-    let lines = (0..60).map(|n| format!("{},Candidate {n},{},b{},15\n", n + 1, DISTRICTS[n % 4], n / 4));
-    let sign_ins = crowd::by_batch::enrol_roster(
-        cluster,
-        std::iter::once("number,name,district,batch,extra_minutes_per_hour\n".to_owned())
-            .chain(lines)
-            .collect(),
-    )
-    .await?;
     for (name, items) in [("first.csv", 3), ("reserve.csv", 4)] {
         crowd::import_paper(cluster, name, &Exam::made(items).csv).await?;
     }
+    let (sittings, sign_ins) = register_in_shifts(cluster).await?;
     ops(cluster, "paper release 1v1").await?;
     let mut cases = Vec::new();
-    for (index, people) in sign_ins.chunks(4).enumerate() {
-        let opens = jiff::Timestamp::now() + jiff::SignedDuration::from_mins(PHASES[index % 3]);
-        let plan = Plan {
-            opens: &opens.to_string(),
-            closes: "+30m",
-            duration: "40m",
-            districts: &DISTRICTS.join(","),
-            batch: &format!("b{index}"),
-            ..Plan::default()
-        };
-        let (sitting, mut watchers) = (plan.make(cluster, "1v1").await?, Vec::new());
+    for (index, (sitting, people)) in sittings.into_iter().zip(sign_ins.chunks(4)).enumerate() {
+        let mut watchers = Vec::new();
         for who in people {
             for (place, node) in cluster.nodes_of(&who.district).iter().enumerate() {
                 let mut client = signed_in(node, who).await?;

@@ -1,4 +1,4 @@
-//! A reserve paper, a cancellation and a resit, through to the merit list.
+//! A reserve paper, a cancellation and a resit, through to the exam's result.
 
 use std::collections::BTreeMap;
 
@@ -25,7 +25,7 @@ use crate::staff::{deal_shares, ops, refused, rows};
 async fn each_attempt_is_scored_by_the_paper_that_it_began_on() -> Result<()> {
     let districts = ["mumbai", "pune", "nagpur", "nashik"];
     let cluster = Cluster::builder().districts(&districts).start().await?;
-    let all = crowd::by_batch::enrol(&cluster, 2).await?;
+    let all = crowd::enrol(&cluster, 2).await?;
     let of = |district: &str| -> Vec<_> { all.iter().filter(|one| one.district == district).collect() };
     plan(&cluster).await?;
     crowd::wait_until_startable(&cluster, &all, SittingId(1)).await?;
@@ -81,7 +81,7 @@ async fn each_attempt_is_scored_by_the_paper_that_it_began_on() -> Result<()> {
         "no-such-sitting",
     )?;
 
-    let list = merit_list(&cluster).await?;
+    let list = results(&cluster).await?;
     let shown = |district: &str| {
         of(district)
             .iter()
@@ -89,10 +89,19 @@ async fn each_attempt_is_scored_by_the_paper_that_it_began_on() -> Result<()> {
             .cloned()
             .collect::<Vec<_>>()
     };
-    assert_eq!(shown("pune"), ["2 in 1: 100.0000000", "0 in 1: 50.0000000"]);
-    assert_eq!(shown("mumbai"), ["2 in 2: 100.0000000", "0 in 2: 40.0000000"]);
+    assert_eq!(
+        shown("pune"),
+        ["scored: 2 of 2 on 1v1, rank 1", "scored: 0 of 2 on 1v1, rank 5"]
+    );
+    assert_eq!(
+        shown("mumbai"),
+        ["scored: 2 of 2 on 2v1, rank 1", "scored: 0 of 2 on 2v1, rank 5"]
+    );
     assert_eq!(shown("nagpur"), shown("mumbai"));
-    assert_eq!(shown("nashik"), ["1 in 2: 60.0000000"]);
+    assert_eq!(
+        shown("nashik"),
+        ["scored: 2 of 4 on 3v1, rank 4", "cancelled:  of  on , rank "]
+    );
     Ok(())
 }
 
@@ -103,7 +112,7 @@ async fn plan(cluster: &Cluster) -> Result<()> {
             format!("item,marks,key,stem,a,b,c\n1,{marks},{key},One?,x,y,z\n2,{marks},{key},Two?,u,v,w\n");
         crowd::import_paper(cluster, &format!("{key}.csv"), &csv).await?;
     }
-    ops(cluster, "sitting create --paper 1v1 --reserve 2v1 --title TET --opens now --closes +1h --duration 30m --districts all").await?;
+    ops(cluster, "sitting create --exam tet --paper 1v1 --reserve 2v1 --title TET --opens now --closes +1h --duration 30m").await?;
     deal_shares(cluster, "2v1").await?;
     ops(cluster, "paper release 1v1").await?;
     Ok(())
@@ -156,19 +165,13 @@ async fn sits(cluster: &Cluster, who: &SignIn, sitting: u8, right: u16) -> Resul
     Ok(())
 }
 
-/// By candidate: total, slot and percentile.
-async fn merit_list(cluster: &Cluster) -> Result<BTreeMap<String, String>> {
+/// Closes the exam, and returns each candidate's status, marks, paper and rank.
+async fn results(cluster: &Cluster) -> Result<BTreeMap<String, String>> {
     oracle::all_is_delivered(cluster).await?;
-    let scored = ops(cluster, "result score 1").await?;
-    ensure!(
-        scored["scored"] == 2 && scored["reserves"][0]["scored"] == 6,
-        "{scored}"
-    );
-    refused(
-        ops(cluster, "result normalise --sittings 1").await,
-        "sitting 3 is not scored",
-    )?;
-    ops(cluster, "result score 3").await?;
+    let rules = "[papers]\n1v1 = 'as-scored'\n2v1 = 'as-scored'\n3v1 = 'as-scored'\n";
+    let rules = cluster.file("rules.toml", rules)?;
+    ops(cluster, &format!("exam rules tet {rules}")).await?;
+    oracle::close(cluster, SittingId(1)).await?;
     for sitting in 1..=3 {
         let report = ops(cluster, &format!("sitting reconcile {sitting}")).await?;
         let mut pune = rows(&report["districts"]).filter(|row| row["name"] == "pune");
@@ -177,17 +180,17 @@ async fn merit_list(cluster: &Cluster) -> Result<BTreeMap<String, String>> {
             "who sat the first paper is not absent from the reserve: {report}"
         );
     }
-    let output = cluster
-        .ctl_output(&["result", "normalise", "--sittings", "1"])
-        .await?;
-    let rows = csv::Reader::from_reader(&*output.stdout).into_deserialize::<BTreeMap<String, String>>();
+    let file = cluster.path("results.csv");
+    ops(cluster, &format!("exam results tet --out {}", file.display())).await?;
+    let rows = csv::Reader::from_path(file)?.into_deserialize::<BTreeMap<String, String>>();
     rows.map(|row| {
-        Ok(row.map(|row| {
-            (
-                row["candidate"].clone(),
-                format!("{} in {}: {}", row["total"], row["sitting"], row["percentile"]),
-            )
-        })?)
+        let row = row?;
+        let [number, status, total, max, paper, rank] =
+            ["number", "status", "total", "max", "paper", "rank"].map(|column| &row[column]);
+        Ok((
+            number.clone(),
+            format!("{status}: {total} of {max} on {paper}, rank {rank}"),
+        ))
     })
     .collect()
 }

@@ -199,12 +199,6 @@ async fn answer(client: &mut Client, exam: &Exam, questions: usize) -> Result<()
     Ok(())
 }
 
-/// The activation has used up the present one.
-fn fresh_code(officer: &Person<'_>) -> Result<String> {
-    let app = officer.app.as_ref().context("an officer has an app")?;
-    Ok(app.generate(app.next_step_current()).to_string())
-}
-
 /// The leader may have signed before it dies, or have written only some sheets. The outcome is the same.
 async fn close_while_the_leader_dies(cluster: &Cluster, [asha, balu]: &Officers<'_>) -> Result<()> {
     let preview = until("the sitting is over, and Pune is missed", async || {
@@ -223,11 +217,13 @@ async fn close_while_the_leader_dies(cluster: &Cluster, [asha, balu]: &Officers<
         preview["registered"] == 5 && preview["attempts"] == 2,
         "{preview}"
     );
-    refused(ctl(cluster, "result score 1").await, "stays sealed")?;
+    refused(ctl(cluster, "sitting analyse 1").await, "stays sealed")?;
 
     let close = format!("exam close tet --out {}", cluster.path("safe").display());
     refused(asha.ctl(&close).await, "fresh code")?;
-    let asked = asha.ctl(&format!("{close} --code {}", fresh_code(asha)?)).await?;
+    let asked = asha
+        .ctl(&format!("{close} --code {}", asha.fresh_code()?))
+        .await?;
     let request = asked["request"]
         .as_str()
         .with_context(|| format!("one officer closed alone: {asked}"))?;
@@ -246,7 +242,10 @@ async fn close_while_the_leader_dies(cluster: &Cluster, [asha, balu]: &Officers<
         .post(url)
         .bearer_auth(balu.token()?)
         .timeout(PATIENCE);
-    let response = confirm.json(&json!({ "code": fresh_code(balu)? })).send().await?;
+    let response = confirm
+        .json(&json!({ "code": balu.fresh_code()? }))
+        .send()
+        .await?;
     ensure!(response.status().is_success(), "{}", response.text().await?);
     cluster.kill(&leader).await?;
     until_signed(cluster, 1).await?;
@@ -404,7 +403,7 @@ async fn take_back(cluster: &Cluster) -> Result<()> {
     refused(with("close tet --out", "second").await, lost)?;
     refused(with("take-back tet", "forged").await, "that were signed")?;
     ensure!(roots(cluster).await?.is_empty());
-    refused(ctl(cluster, "result score 1").await, "stays sealed")?;
+    refused(ctl(cluster, "sitting analyse 1").await, "stays sealed")?;
     oracle::all_is_delivered(cluster).await?;
     with("take-back tet", "safe").await?;
     until_signed(cluster, 3).await?;

@@ -98,10 +98,6 @@ pub(super) async fn declare(
         format!("item,dropped,mediums\n{DROPPED},yes,ur\n"),
     )?;
     both(officers, &format!("paper key correct 1v1 {correction} --yes")).await?;
-    refused(
-        ctl(cluster, &format!("result score {SITTING}")).await,
-        "corrections for Urdu",
-    )?;
     list_is(cluster, "", &expected.0).await?;
     let numbers = cluster.file("numbers.csv", format!("number\n{WITHHELD}\n"))?;
     both(

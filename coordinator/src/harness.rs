@@ -8,6 +8,7 @@ use std::{
     time::Duration,
 };
 
+use cluster::keys::{account_secrets, cluster_key::ClusterKey};
 use daemon::{CancellationToken, Clock, SystemClock};
 use ed25519_dalek::SigningKey;
 use link::{Connection, Endpoint, Expect, Fingerprint, Guests, Identity, Limits, PrivateKey, join_connect};
@@ -17,10 +18,12 @@ use protocol::{
     hash::Hash,
     ids::{AttemptKey, LogId, NodeId, Sequence},
     record::{Event, Record},
+    role::Role,
     time::{Instant, When},
     wire::join::{JoinAnswer, JoinRequest, JoinToken, Joined, Newcomer},
 };
 use serde::de::DeserializeOwned;
+use state::{AccessChange, Act, Command, Credentials, Profile};
 
 use crate::{
     app::{self, Running},
@@ -120,6 +123,60 @@ impl Cluster {
         tokio::task::spawn_blocking(move || ctl::exit_code(line))
             .await
             .unwrap()
+    }
+
+    /// Like [`Self::ctl`], for a line whose arguments contain no spaces.
+    pub(crate) async fn run(&self, line: &str) -> u8 {
+        self.ctl(&line.split_whitespace().collect::<Vec<_>>()).await
+    }
+
+    /// Runs each line, and asserts that it succeeds.
+    pub(crate) async fn run_all(&self, lines: &[&str]) {
+        for line in lines {
+            assert_eq!(self.run(line).await, 0, "{line}");
+        }
+    }
+
+    /// Proposes a command that must be accepted.
+    pub(crate) async fn propose(&self, command: Command) {
+        self.running.centre().propose("test", command).await.unwrap();
+    }
+
+    /// Adds an account with the approval of each of `approvers`, and returns a session. The account has no password or
+    /// authenticator.
+    pub(crate) async fn add_account(&self, profile: Profile, approvers: &[Option<&str>]) -> String {
+        let (centre, name) = (self.running.centre(), profile.name.clone());
+        let propose = async |command| centre.propose("officer asha", command).await.unwrap();
+        for officer in approvers {
+            let act = Act::Access(AccessChange::AddAccount(profile.clone()));
+            propose(Command::Decide {
+                act,
+                officer: officer.map(str::to_owned),
+            })
+            .await;
+        }
+        let account = || centre.read(|state| state.account(&name).unwrap().clone());
+        propose(Command::SetCredentials {
+            name: name.clone(),
+            generation: account().generation,
+            credentials: Credentials {
+                password_hash: "none".into(),
+                wrapped_totp: None,
+            },
+        })
+        .await;
+        let key = ClusterKey::read(&self.path("cluster.key")).unwrap();
+        account_secrets::session(&key, &account(), Instant(SystemClock.wall_ms() + 10 * 3_600_000))
+    }
+
+    /// Adds one of the first two officers, and returns the path of a file with their session.
+    pub(crate) async fn add_officer(&self, name: &str) -> String {
+        let profile = Profile {
+            name: name.into(),
+            roles: [Role::Officer].into(),
+            ..Profile::default()
+        };
+        self.file(name, &self.add_account(profile, &[None]).await)
     }
 
     pub(crate) fn http(&self) -> reqwest::Client {

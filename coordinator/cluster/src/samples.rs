@@ -2,12 +2,16 @@
 
 use bytes::Bytes;
 use protocol::{
+    exam::{ExamId, batch_of},
     hash::Hash,
-    ids::{DistrictId, ItemNo, PaperId, PaperRef, PaperVersion},
+    ids::{CandidateId, DistrictId, ItemNo, PaperId, PaperRef, PaperVersion},
     outline::{ItemOutline, Outline, ResponseKind},
     time::Instant,
 };
-use state::{Command, NewSitting};
+use state::{
+    Command, NewSitting, SubjectCommand,
+    exam::{Entry, ExamCommand, ExamSettings},
+};
 
 /// The paper that [`paper`] publishes in a new cluster.
 pub const PAPER: PaperRef = PaperRef {
@@ -18,6 +22,11 @@ pub const PAPER: PaperRef = PaperRef {
 /// Returns the commands that publish the cluster's first paper, with `items` choice questions. Its blob and keys are
 /// dummies, so it cannot be opened.
 pub fn paper(items: u16) -> [Command; 2] {
+    next_paper(PAPER, items)
+}
+
+/// Like [`paper`], for a later one. `paper` must have the cluster's next number.
+pub fn next_paper(paper: PaperRef, items: u16) -> [Command; 2] {
     let sealed = Bytes::from_static(b"sealed");
     let blob = Hash::blake3(&sealed);
     let item = |no| {
@@ -30,7 +39,7 @@ pub fn paper(items: u16) -> [Command; 2] {
         blob,
         bytes: sealed.len() as u32,
         outline: Outline {
-            paper: PAPER,
+            paper,
             items: (1..=items).map(item).collect(),
         },
         wrapped_key: vec![7; 60],
@@ -45,52 +54,44 @@ pub fn paper(items: u16) -> [Command; 2] {
     [put, publish]
 }
 
-/// Returns the command that plans a sitting of [`PAPER`] in the first district. `opens` and `closes` may be long past.
-pub fn sitting(title: &str, opens: Instant, closes: Instant) -> Command {
+/// Returns the command that creates an exam.
+pub fn exam(name: &str) -> Command {
+    let settings = ExamSettings {
+        title: name.to_uppercase(),
+        board: "Board".into(),
+        report_before_minutes: 60,
+    };
+    Command::Subject(SubjectCommand::Exam(ExamCommand::Create(name.into(), settings)))
+}
+
+/// Returns the command that registers candidates of the first district with these numbers.
+pub fn register(exam: &str, numbers: impl Iterator<Item = u32>) -> Command {
+    let entry = |number| {
+        let mut entry = Entry {
+            id: CandidateId(number),
+            code_hash: Some(Hash::ZERO),
+            patch: exams::Patch::default(),
+        };
+        entry.patch.name = Some(format!("Candidate {number}"));
+        entry.patch.preferences = Some(vec![DistrictId(1)]);
+        entry
+    };
+    Command::Subject(SubjectCommand::Exam(ExamCommand::Register(
+        ExamId::of(exam),
+        numbers.map(entry).collect(),
+    )))
+}
+
+/// Returns the command that plans an exam's sitting in the first district. `opens` and `closes` may be long past.
+pub fn sitting(exam: &str, paper: PaperRef, title: &str, opens: Instant, closes: Instant) -> Command {
     Command::CreateSitting(NewSitting {
         title: title.to_owned(),
-        paper: PAPER,
+        paper,
         opens,
         closes,
         duration_ms: 5_000,
         districts: vec![DistrictId(1)],
-        batch: String::new(),
+        batch: batch_of(exam),
         order_secret: Hash::ZERO,
     })
-}
-
-/// Returns the command that records a score of 7 out of 10 for each of `candidates`.
-pub fn scores(sitting: protocol::ids::SittingId, candidates: impl Iterator<Item = u32>) -> Command {
-    let row = |number: u32| state::ScoreRow {
-        candidate: protocol::ids::CandidateId(number),
-        total: "7".into(),
-        max: "10".into(),
-        digest: Hash::blake3(&number.to_be_bytes()),
-        right: 7,
-        wrong: 3,
-        omitted: 0,
-        review: 0,
-        items: vec![1; 50].into(),
-    };
-    Command::RecordScores {
-        sitting,
-        key_version: protocol::ids::KeyVersion(1),
-        policy: protocol::merge::LatePolicy::InTimeOnly,
-        scores: candidates.map(row).collect(),
-        last: true,
-    }
-}
-
-/// Returns candidates of the first district with these numbers.
-pub fn candidates(numbers: impl Iterator<Item = u32>, batch: &str) -> Vec<protocol::roster::Candidate> {
-    let candidate = |number| protocol::roster::Candidate {
-        id: protocol::ids::CandidateId(number),
-        district: DistrictId(1),
-        name: format!("Candidate {number}"),
-        roll: format!("R{number}"),
-        batch: batch.into(),
-        extra_permille: 0,
-        code_hash: Hash::ZERO,
-    };
-    numbers.map(candidate).collect()
 }

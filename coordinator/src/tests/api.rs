@@ -10,14 +10,64 @@ mod papers;
 mod sittings;
 mod slow_line;
 
+use std::collections::BTreeMap;
+
 use cluster::raft::MemberRole;
-use ops_api::{CoordinatorRow, DistrictRow, PaperRow, Registered};
-use protocol::ids::DistrictId;
+use ops_api::{CoordinatorRow, DistrictRow, PaperRow};
+use protocol::{exam::ExamId, ids::DistrictId};
 
 use crate::harness::{Cluster, LONG};
 
-const GOOD_ROSTER: &str =
-    "number,name,roll,district,batch\n27001,Asha Kale,R1,Pune,A\n27002,मीरा,R2,pune,A\n";
+const APPLICANTS: &str = "number,name,roll,district\n27001,Asha Kale,R1,Pune\n27002,मीरा,R2,pune\n";
+
+/// Starts a cluster with the district Pune and the exam `tet`.
+async fn with_exam() -> Cluster {
+    let cluster = Cluster::start().await;
+    cluster
+        .run_all(&["district add Pune", "exam create tet --title TET"])
+        .await;
+    cluster
+}
+
+/// Imports a list of applicants for `tet`, and returns the exit code.
+async fn import(cluster: &Cluster, list: &str, flags: &str) -> u8 {
+    let file = cluster.file("applicants.csv", list);
+    cluster
+        .run(&format!("candidate import {file} --exam tet {flags}"))
+        .await
+}
+
+/// Returns the flag that writes new access codes to `codes.csv`.
+fn codes_flag(cluster: &Cluster) -> String {
+    format!("--codes {}", cluster.path("codes.csv").display())
+}
+
+/// Returns the numbers of the candidates of `tet`.
+fn registered(cluster: &Cluster) -> Vec<u32> {
+    let ids = cluster
+        .running
+        .centre()
+        .read(|state| state.candidates_in(ExamId::of("tet"), None));
+    ids.into_iter().map(|id| id.0).collect()
+}
+
+/// Returns the number and the access code in each row of a file of codes.
+fn codes_in(file: &std::path::Path) -> Vec<(u32, String)> {
+    let rows = csv::Reader::from_path(file).unwrap().into_deserialize();
+    let cells = |row: BTreeMap<String, String>| (row["number"].parse().unwrap(), row["access_code"].clone());
+    rows.map(Result::unwrap).map(cells).collect()
+}
+
+/// Returns whether `code` is the candidate's access code.
+fn is_access_code(cluster: &Cluster, number: u32, code: &str) -> bool {
+    let id = protocol::ids::CandidateId(number);
+    cluster.running.centre().read(|state| {
+        let key = state.cluster().unwrap().code_key;
+        state.code_hash(id)
+            == protocol::roster::normal_access_code(code)
+                .map(|code| protocol::roster::access_code_hash(&key, id, &code))
+    })
+}
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_exit_code_means_what_help_says() {
@@ -30,7 +80,11 @@ async fn every_exit_code_means_what_help_says() {
     );
     assert_eq!(cluster.ctl(&["district"]).await, 2, "no subcommand");
     assert_eq!(cluster.ctl(&["--json", "status"]).await, 0);
-    assert_eq!(cluster.ctl(&["result", "score", "9"]).await, 4, "no such sitting");
+    assert_eq!(
+        cluster.ctl(&["sitting", "reconcile", "9"]).await,
+        4,
+        "no such sitting"
+    );
     assert_eq!(cluster.ctl(&["paper", "release", "nonsense"]).await, 4);
     assert_eq!(cluster.ctl(&["coordinator", "list"]).await, 0);
     assert_eq!(cluster.ctl(&["--help"]).await, 0);
@@ -55,7 +109,7 @@ async fn every_exit_code_means_what_help_says() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_renamed_district_keeps_its_former_names_for_rosters_and_commands() {
+async fn a_renamed_district_keeps_its_former_names_for_lists_and_commands() {
     const NEW: &str = "छत्रपती संभाजीनगर";
     let cluster = Cluster::start().await;
     let district = async |words: &[&str]| cluster.ctl(&[&["district"], words].concat()).await;
@@ -84,15 +138,9 @@ async fn a_renamed_district_keeps_its_former_names_for_rosters_and_commands() {
     );
     assert_eq!(first().await.names().collect::<Vec<_>>(), [NEW, "Aurangabad"]);
 
-    let roster = format!("number,name,district\n27001,Asha Kale,AURANGABAD\n27002,Mira Rao,{NEW}\n");
-    let roster = cluster.file("roster.csv", &roster);
-    let codes = cluster.path("codes.csv").display().to_string();
-    assert_eq!(
-        cluster
-            .ctl(&["roster", "import", &roster, "--codes", &codes])
-            .await,
-        0
-    );
+    let list = format!("number,name,district\n27001,Asha Kale,AURANGABAD\n27002,Mira Rao,{NEW}\n");
+    assert_eq!(cluster.run("exam create tet --title TET").await, 0);
+    assert_eq!(import(&cluster, &list, &codes_flag(&cluster)).await, 0);
     assert_eq!(first().await.candidates, 2);
 
     for refused in [
@@ -113,78 +161,42 @@ async fn a_renamed_district_keeps_its_former_names_for_rosters_and_commands() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_roster_with_errors_is_not_imported_unless_partial_and_codes_are_written_once() {
-    let cluster = Cluster::start().await;
-    assert_eq!(cluster.ctl(&["district", "add", "Pune"]).await, 0);
-    let bad = cluster.file(
-        "bad.csv",
-        &format!("{GOOD_ROSTER}27003,,R3,Pune,A\n27004,X,R4,Atlantis,A\n"),
-    );
-    let codes = cluster.path("codes.csv").display().to_string();
-    assert_eq!(
-        cluster.ctl(&["roster", "import", &bad, "--codes", &codes]).await,
-        5
-    );
-    let registered: Registered = cluster.get("candidates").await;
-    assert!(registered.candidates.is_empty() && !cluster.path("codes.csv").exists());
+async fn a_list_with_errors_is_not_imported_unless_partial_and_codes_are_written_once() {
+    let cluster = with_exam().await;
+    let (flag, codes) = (codes_flag(&cluster), cluster.path("codes.csv"));
+    let bad = format!("{APPLICANTS}27003,,R3,Pune\n27004,=X,R4,Pune\n");
+    assert_eq!(import(&cluster, &bad, &flag).await, 5);
+    assert!(registered(&cluster).is_empty() && !codes.exists());
 
     assert_eq!(
-        cluster.ctl(&["roster", "import", &bad, "--partial"]).await,
+        import(&cluster, &bad, "--partial").await,
         2,
         "codes have nowhere to go"
     );
-    assert_eq!(
-        cluster
-            .ctl(&["roster", "import", &bad, "--partial", "--codes", &codes])
-            .await,
-        0
-    );
-    let registered: Registered = cluster.get("candidates").await;
-    let numbers: Vec<u32> = registered.candidates.iter().map(|one| one.number).collect();
-    assert_eq!(
-        (numbers.as_slice(), registered.next_after),
-        (&[27001, 27002][..], None)
-    );
-    let written = std::fs::read_to_string(&codes).unwrap();
-    assert_eq!(written.lines().count(), 3, "{written}");
+    assert_eq!(import(&cluster, &bad, &format!("--partial {flag}")).await, 0);
+    assert_eq!(registered(&cluster), [27001, 27002]);
+    let written = codes_in(&codes);
+    let are_in_force = || {
+        written
+            .iter()
+            .all(|(number, code)| is_access_code(&cluster, *number, code))
+    };
+    assert!(written.len() == 2 && are_in_force(), "{written:?}");
 
-    // The codes are the candidates': the state holds their hashes.
-    let mut csv = csv::Reader::from_reader(written.as_bytes());
-    for row in csv.records() {
-        let row = row.unwrap();
-        let right = cluster.running.centre().read(|state| {
-            let key = state.cluster().unwrap().code_key;
-            let candidate = state.candidate(row[0].parse().unwrap()).unwrap();
-            protocol::roster::is_access_code(&key, candidate, &row[6])
-        });
-        assert!(right, "{row:?}");
-    }
-    // A preview says what would change and changes nothing.
-    let moved = cluster.file(
-        "moved.csv",
-        "number,name,roll,district,batch\n27001,Asha Kale,R9,Pune,B\n",
-    );
-    assert_eq!(cluster.ctl(&["roster", "preview", &moved]).await, 0);
-    assert_eq!(cluster.ctl(&["roster", "preview", &bad]).await, 5);
-    let unmoved: Registered = cluster.get("candidates?after=27000").await;
-    assert_eq!(
-        (unmoved.candidates.len(), unmoved.candidates[0].batch.as_deref()),
-        (2, Some("A"))
-    );
+    // A dry run changes nothing.
+    let changed = "number,name,roll,district\n27001,Asha Kale,R9,Pune\n";
+    assert_eq!(import(&cluster, changed, "--dry-run").await, 0);
+    assert_eq!(import(&cluster, &bad, "--dry-run").await, 5);
+    let record: serde_json::Value = cluster.get("candidates/27001").await;
+    assert_eq!(record["candidate"]["roll"], "R1");
     // Importing again keeps the codes and needs no file.
-    let good = cluster.file("good.csv", GOOD_ROSTER);
-    assert_eq!(cluster.ctl(&["roster", "import", &good]).await, 0);
+    assert_eq!(import(&cluster, APPLICANTS, "").await, 0);
     assert_eq!(
-        cluster
-            .ctl(&["roster", "import", &good, "--codes", &codes, "--replace-codes"])
-            .await,
+        import(&cluster, APPLICANTS, &format!("{flag} --replace-codes")).await,
         2
     );
-    assert_eq!(
-        std::fs::read_to_string(&codes).unwrap(),
-        written,
-        "never overwritten"
-    );
+    assert_eq!(codes_in(&codes), written, "never overwritten");
+    assert!(are_in_force());
     let districts: Vec<DistrictRow> = cluster.get("districts").await;
     assert_eq!(districts[0].candidates, 2);
     cluster.stop().await;

@@ -13,22 +13,20 @@ mod joining;
 mod leaving;
 mod lost;
 mod many_tests;
-mod renewal;
 mod marking;
+mod renewal;
 mod results;
 mod sites;
 mod steps;
 mod venue_nodes;
 mod years;
 
-use std::collections::BTreeMap;
-
 use ops_api::{Reconciliation, Status, Wan};
 use protocol::{
     feed::{Document, DocumentKey, FeedEntry, HeldDocument, Release},
     frame::Frame,
     hash::Hash,
-    ids::{Revision, Sequence},
+    ids::{Revision, Sequence, SittingId},
     watermark::Watermark,
     wire::{
         centre::{BlobAnswer, Down, FeedMessage, FramesAnswer, Open, Refusal, Up},
@@ -45,7 +43,8 @@ fn is_planned(document: &Document) -> bool {
         document,
         Document::District(_)
             | Document::Directory(_)
-            | Document::Roster(_)
+            | Document::ExamTitle(..)
+            | Document::Entrants(_)
             | Document::Sitting(_)
             | Document::Paper(_)
     )
@@ -88,12 +87,12 @@ async fn a_chain_on_a_packed_stream_is_held_as_the_same_frames() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn from_a_shipped_frame_to_an_exported_score_that_balances() {
+async fn from_a_shipped_frame_to_an_exported_result_that_balances() {
     let Linked {
         cluster,
         mut node,
         link,
-    } = Linked::start().await;
+    } = Linked::over().await;
     let mut stream = open(&link, Open::Ship).await;
     send(&mut stream, &Up::Logs(vec![node.log])).await;
     assert_eq!(
@@ -143,33 +142,22 @@ async fn from_a_shipped_frame_to_an_exported_score_that_balances() {
     );
     assert_eq!((pune.candidates.registered, pune.candidates.submitted), (2, 1));
 
-    scores_are_exported_and_balance(&cluster, digest).await;
+    results_are_exported_and_balance(&cluster, digest).await;
     the_same_frames_are_dumped(&cluster, &node, &[first, second]).await;
     cluster.stop().await;
 }
 
-async fn scores_are_exported_and_balance(cluster: &Cluster, digest: Hash) {
-    assert_eq!(cluster.ctl(&["result", "export", "1"]).await, 4, "not scored yet");
+async fn results_are_exported_and_balance(cluster: &Cluster, digest: Hash) {
+    assert_eq!(cluster.run("exam results tet").await, 4, "not closed yet");
+    cluster.run_all(&["paper release 1v1", "exam close tet"]).await;
+    let rows = steps::results(cluster, "tet").await;
+    let cells = |row: &steps::Row| ["candidate", "total", "max", "status"].map(|name| row[name].clone());
     assert_eq!(
-        cluster.ctl(&["sitting", "reconcile", "1"]).await,
-        6,
-        "not scored, so it does not balance"
+        rows.iter().map(cells).collect::<Vec<_>>(),
+        [["27001", "4", "5", "scored"], ["27002", "", "", "absent"]]
     );
-    assert_eq!(cluster.ctl(&["result", "score", "1"]).await, 0);
-    let out = cluster.path("results.csv").display().to_string();
-    assert_eq!(cluster.ctl(&["result", "export", "1", "--out", &out]).await, 0);
-    let mut csv = csv::Reader::from_path(&out).unwrap();
-    let rows: Vec<BTreeMap<String, String>> = csv.deserialize().map(Result::unwrap).collect();
-    assert_eq!(rows.len(), 1);
-    assert_eq!(
-        (
-            rows[0]["candidate"].as_str(),
-            rows[0]["total"].as_str(),
-            rows[0]["max"].as_str()
-        ),
-        ("27001", "4", "5")
-    );
-    assert_eq!(rows[0]["digest"], digest.to_string());
+    let attempt: serde_json::Value = cluster.get("sittings/1/attempts").await;
+    assert_eq!(attempt["digest"], digest.to_string(), "{attempt}");
     let report: Reconciliation = cluster.get("sittings/1/reconciliation").await;
     assert!(report.balances, "{report:?}");
     assert_eq!(
@@ -298,7 +286,7 @@ async fn a_node_gets_what_it_lacks_or_holds_otherwise_and_hears_what_the_centre_
     held[0].hash = [0; 8];
     held[1].revision = Revision(9_999);
     let lost = HeldDocument {
-        key: DocumentKey::Roster(77),
+        key: DocumentKey::Sitting(SittingId(77)),
         ..held[0]
     };
     held.push(lost);
@@ -323,7 +311,7 @@ async fn the_feed_brings_the_sealed_paper_and_its_key_only_after_the_release() {
         }
     };
     let (planned, later): (Vec<_>, Vec<_>) = documents.iter().partition(|one| is_planned(one));
-    assert_eq!(planned.len(), 5, "{planned:?}");
+    assert_eq!(planned.len(), 6, "{planned:?}");
     assert!(
         later.iter().all(|document| matches!(
             document,

@@ -9,6 +9,7 @@ mod golden;
 mod images;
 mod journal;
 mod members;
+mod old_data;
 pub(crate) mod past_exam;
 mod relay;
 mod slow_line;

@@ -9,7 +9,7 @@ use reqwest::{Response, StatusCode};
 use serde_json::{Value, json};
 use totp_rs::Totp;
 
-use super::GOOD_ROSTER;
+use super::{APPLICANTS, codes_flag, import, with_exam};
 use crate::harness::Cluster;
 
 const PASSWORD: &str = "four unrelated words here";
@@ -167,14 +167,12 @@ async fn an_idle_session_only_keeps_today_updating() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_audit_log_says_once_who_read_personal_data_and_keeps_no_search_words() {
-    let cluster = Cluster::start().await;
-    assert_eq!(cluster.ctl(&["district", "add", "Pune"]).await, 0);
-    let (roster, codes) = (cluster.file("roster.csv", GOOD_ROSTER), cluster.path("codes.csv"));
-    let import = ["roster", "import", &roster, "--codes", codes.to_str().unwrap()];
-    assert_eq!(cluster.ctl(&import).await, 0);
+    let cluster = with_exam().await;
+    assert_eq!(import(&cluster, APPLICANTS, &codes_flag(&cluster)).await, 0);
     for _ in 0..2 {
-        cluster.get::<Value>("candidates").await;
-        cluster.get::<Value>("candidates?after=27001").await;
+        let list = cluster.http().get(cluster.url("exams/tet/export"));
+        let answer = list.bearer_auth(&cluster.context.token).send().await.unwrap();
+        assert!(answer.text().await.unwrap().contains("Asha Kale"));
         cluster.get::<Value>("districts").await;
         for words in ["Kale", "Asha"] {
             assert_eq!(cluster.ctl(&["candidate", "find", words]).await, 0);
@@ -189,7 +187,7 @@ async fn the_audit_log_says_once_who_read_personal_data_and_keeps_no_search_word
     assert_eq!(
         read,
         [
-            "ops: list of candidates",
+            "ops: list of an exam, exam tet",
             "ops: search for candidates",
             "ops: search for candidates",
             "ops: one candidate, candidate 27001"

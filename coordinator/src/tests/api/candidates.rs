@@ -1,61 +1,38 @@
-//! Rosters that the centre refuses, and corrections of one candidate.
+//! Lists of applicants that the centre refuses, and corrections of one candidate.
 
-use ops_api::{
-    Registered, RosterChecked,
-    prepare::candidates::{CandidateRecord, CandidatesFound, ExamStatus},
-};
+use cluster::samples;
+use ops_api::prepare::candidates::{CandidateRecord, CandidatesFound, ExamStatus};
 use protocol::{
     epoch::Epoch,
-    ids::{AttemptKey, CandidateId, SittingId},
+    ids::{AttemptKey, CandidateId, PaperId, PaperRef, SittingId},
     needs::Need,
     record::Event,
-    roster::is_access_code,
     time::Instant,
 };
-use serde_json::json;
 
-use crate::harness::Cluster;
-
-/// Pune has no sitting. Beed has two at the same time, which is allowed while nobody is registered there.
-async fn cluster() -> Cluster {
-    let cluster = Cluster::start().await;
-    for command in cluster::samples::paper(1) {
-        cluster.running.centre().propose("test", command).await.unwrap();
-    }
-    let plan = "sitting create --paper 1v1 --title T --opens +1h --closes +2h --duration 1h --districts Beed";
-    for line in ["district add Pune", "district add Beed", plan, plan] {
-        assert_eq!(run(&cluster, line).await, 0, "{line}");
-    }
-    cluster
-}
-
-async fn run(cluster: &Cluster, line: &str) -> u8 {
-    cluster.ctl(&line.split(' ').collect::<Vec<_>>()).await
-}
+use super::{codes_flag, codes_in, import, is_access_code, registered, with_exam};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_roster_that_is_refused_in_a_later_chunk_imports_nobody() {
-    let cluster = cluster().await;
+async fn a_list_that_is_refused_in_a_later_chunk_imports_nobody() {
+    let cluster = with_exam().await;
+    assert_eq!(cluster.run("district add Beed").await, 0);
     let rows = (1..=1200).map(|number| match number {
-        700 => format!("{number},Clash,Beed,"),
         // Few enough characters for a file, but too many bytes for the centre.
-        1100 => format!("{number},Long,Pune,{}", "क".repeat(30)),
+        700 | 1100 => format!("{number},Long,Pune,{}", "क".repeat(30)),
         _ => format!("{number},Asha Kale,Pune,"),
     });
-    let roster = format!(
+    let list = format!(
         "number,name,district,roll\n{}",
         rows.collect::<Vec<_>>().join("\n")
     );
-    let (roster, codes) = (cluster.file("roster.csv", &roster), cluster.path("codes.csv"));
-    let import = format!("roster import {roster} --codes {}", codes.display());
-    let registered = async || cluster.get::<Registered>("candidates").await.candidates;
-    assert_eq!(run(&cluster, &format!("roster preview {roster}")).await, 4);
-    assert_eq!(run(&cluster, &import).await, 4);
-    assert!(registered().await.is_empty() && !codes.exists());
+    let flag = codes_flag(&cluster);
+    assert_eq!(import(&cluster, &list, "--dry-run").await, 4);
+    assert_eq!(import(&cluster, &list, &flag).await, 4);
+    assert!(registered(&cluster).is_empty() && !cluster.path("codes.csv").exists());
 
-    assert_eq!(run(&cluster, &format!("{import} --partial")).await, 0);
+    assert_eq!(import(&cluster, &list, &format!("{flag} --partial")).await, 0);
     let expected = (1..=1200).filter(|number| ![700, 1100].contains(number));
-    assert!(registered().await.iter().map(|one| one.number).eq(expected));
+    assert!(registered(&cluster).into_iter().eq(expected));
     let found: CandidatesFound = cluster.get("candidates/search?text=काळे").await;
     assert_eq!((found.candidates.len(), found.total), (50, 1198));
     for (district, total) in [("pune", 1198), ("beed", 0)] {
@@ -65,77 +42,42 @@ async fn a_roster_that_is_refused_in_a_later_chunk_imports_nobody() {
         assert_eq!(found.total, total, "{district}");
     }
     let scrape = cluster.http().get(format!("{}/metrics", cluster.context.urls[0]));
-    let metrics = scrape
-        .bearer_auth(&cluster.context.token)
-        .send()
-        .await
-        .unwrap()
-        .text()
-        .await
-        .unwrap();
+    let answer = scrape.bearer_auth(&cluster.context.token).send().await;
+    let metrics = answer.unwrap().text().await.unwrap();
     assert!(
-        metrics.contains("capacity_used{resource=\"candidates\"} 1198\n"),
+        metrics.contains("capacity_used{resource=\"registrations\"} 1198\n"),
         "{metrics}"
     );
-    assert!(metrics.contains("capacity_limit{resource=\"candidates\"} 15000000\n"));
-
-    assert_eq!(run(&cluster, "candidate remove 5 --reason twice").await, 0);
-    let entries = json!([{ "number": 5, "name": "A", "district": 1 }, { "number": 6, "district": 2 }]);
-    let checked: RosterChecked = cluster
-        .post("roster/check", json!({ "candidates": entries }))
-        .await;
-    assert_eq!(checked.removed[0].number, CandidateId(5));
-    assert_eq!((checked.errors.len(), checked.errors[0].line), (1, 2));
-    assert_eq!(
-        checked.room,
-        state::bounds::Capacity::at_level(state::LEVEL).candidates - 1197
-    );
+    assert!(metrics.contains("capacity_limit{resource=\"registrations\"} "));
     cluster.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_correction_follows_the_rules_of_a_roster_and_outlives_a_removal_that_is_undone() {
+async fn a_correction_follows_the_rules_of_a_list_and_outlives_a_removal_that_is_undone() {
     const CODE: &str = "ABCD-EFGH-JKLM-NPQR";
-    let cluster = cluster().await;
-    let roster = cluster.file(
-        "roster.csv",
-        &format!("number,name,roll,district,batch,needs,access_code\n7,Asa,R7,Pune,A,scribe,{CODE}\n"),
-    );
-    assert_eq!(run(&cluster, &format!("roster import {roster}")).await, 0);
-    let opens = |code: &str| {
-        cluster.running.centre().read(|state| {
-            is_access_code(
-                &state.cluster().unwrap().code_key,
-                state.candidate(CandidateId(7)).unwrap(),
-                code,
-            )
-        })
-    };
-    for (line, exit_code) in [
-        ("7 --name Kale,\"Asha\";R --batch= --extra-minutes-per-hour 30", 0),
-        ("7", 2),
-        ("6 --name Nobody", 4),
-        ("7 --district Beed", 4),
-        ("7 --district Atlantis", 5),
-        ("7 --name =SUM(A1)", 5),
-        ("7 --name=", 5),
-    ] {
+    let cluster = with_exam().await;
+    let list = format!("number,name,roll,district,needs,access_code\n7,Asa,R7,Pune,scribe,{CODE}\n");
+    assert_eq!(import(&cluster, &list, "").await, 0);
+    let candidate = async |line: &str, exit_code: u8| {
         assert_eq!(
-            run(&cluster, &format!("candidate correct {line}")).await,
+            cluster.run(&format!("candidate {line}")).await,
             exit_code,
             "{line}"
         );
+    };
+    for (line, exit_code) in [
+        ("correct 7 --name Kale,\"Asha\";R --extra-minutes-per-hour 30", 0),
+        ("correct 7", 2),
+        ("correct 6 --name Nobody", 4),
+        ("correct 7 --district Atlantis", 5),
+        ("correct 7 --name =SUM(A1)", 5),
+        ("correct 7 --name=", 5),
+    ] {
+        candidate(line, exit_code).await;
     }
-    assert!(opens(CODE));
+    assert!(is_access_code(&cluster, 7, CODE));
     let codes = cluster.path("new.csv");
-    assert_eq!(
-        run(
-            &cluster,
-            &format!("candidate correct 7 --new-code {}", codes.display())
-        )
-        .await,
-        0
-    );
+    candidate(&format!("correct 7 --new-code {}", codes.display()), 0).await;
     for (line, exit_code) in [
         ("remove 7 --reason mistake", 0),
         ("correct 7 --name X", 4),
@@ -143,19 +85,14 @@ async fn a_correction_follows_the_rules_of_a_roster_and_outlives_a_removal_that_
         ("restore 7", 0),
         ("restore 7", 0),
     ] {
-        assert_eq!(
-            run(&cluster, &format!("candidate {line}")).await,
-            exit_code,
-            "{line}"
-        );
+        candidate(line, exit_code).await;
     }
-    let written = csv::Reader::from_path(codes).unwrap().into_records().next();
-    assert!(!opens(CODE) && opens(&written.unwrap().unwrap()[6]));
+    assert!(!is_access_code(&cluster, 7, CODE) && is_access_code(&cluster, 7, &codes_in(&codes)[0].1));
     let record: CandidateRecord = cluster.get("candidates/7").await;
     let row = record.candidate;
     assert_eq!(
-        [row.name, row.roll, row.district, row.batch],
-        ["Kale,\"Asha\";R", "R7", "Pune", ""]
+        [row.name, row.roll, row.district],
+        ["Kale,\"Asha\";R", "R7", "Pune"]
     );
     assert_eq!(
         (record.extra_permille, record.needs),
@@ -166,33 +103,33 @@ async fn a_correction_follows_the_rules_of_a_roster_and_outlives_a_removal_that_
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_latest_evicted_exam_is_loaded_and_an_older_one_on_request() {
-    let cluster = cluster().await;
-    let roster = cluster.file(
-        "roster.csv",
-        "number,name,district,access_code\n7,Asha,Pune,ABCD-EFGH-JKLM-NPQR\n",
-    );
-    assert_eq!(run(&cluster, &format!("roster import {roster}")).await, 0);
+    let cluster = with_exam().await;
+    cluster.propose(samples::exam("later")).await;
     let token = cluster.node_token("pune-1", "Pune").await;
     let mut node = cluster.join_node(&token).await.unwrap();
-    let centre = cluster.running.centre();
-    for (sitting, opens) in [(SittingId(3), 0), (SittingId(4), 10_000)] {
-        let (candidate, deadline) = (CandidateId(7), Instant(opens + 5_000));
+    for (number, exam, opens) in [(1, "tet", 0), (2, "later", 86_400_000)] {
+        let paper = PaperRef {
+            paper: PaperId(number),
+            ..samples::PAPER
+        };
+        let (sitting, candidate, deadline) = (SittingId(number), CandidateId(7), Instant(opens + 5_000));
         let started = Event::Started {
             epoch: Epoch::UNPROVED,
-            paper: cluster::samples::PAPER,
+            paper,
             deadline,
         };
         let frame = node.frame(vec![(AttemptKey { sitting, candidate }, started)]);
         let frames = vec![frame.bytes().clone()];
-        for command in [
-            cluster::samples::sitting("Long ago", Instant(opens), deadline),
+        for command in samples::next_paper(paper, 1).into_iter().chain([
+            samples::register(exam, 7..8),
+            samples::sitting(exam, paper, "Long ago", Instant(opens), deadline),
             state::Command::Frames { frames },
-        ] {
-            centre.propose("test", command).await.unwrap();
+        ]) {
+            cluster.propose(command).await;
         }
     }
     let statuses = async |path: &str| {
-        centre.evict_unused();
+        cluster.running.centre().evict_unused();
         let record: CandidateRecord = cluster.get(path).await;
         record
             .exams
@@ -202,8 +139,8 @@ async fn the_latest_evicted_exam_is_loaded_and_an_older_one_on_request() {
     };
     assert_eq!(
         statuses("candidates/7").await,
-        [(3, ExamStatus::Archived), (4, ExamStatus::Open)]
+        [(1, ExamStatus::Archived), (2, ExamStatus::Open)]
     );
-    assert_eq!(statuses("candidates/7?sitting=3").await, [(3, ExamStatus::Open)]);
+    assert_eq!(statuses("candidates/7?sitting=1").await, [(1, ExamStatus::Open)]);
     cluster.stop().await;
 }

@@ -2,32 +2,30 @@
 
 use cluster::{
     keys::{cluster_key::ClusterKey, paper_key::paper_key},
-    samples::PAPER,
+    samples::{self, PAPER},
 };
 use ops_api::{access::approvals::PendingRequest, prepare::shares::DealingRow};
 use protocol::{
-    exam::batch_of,
-    hash::Hash,
-    ids::{DistrictId, NodeId},
+    ids::NodeId,
     shares::{Share, combine},
     time::Instant,
 };
 use serde_json::{Value, json};
-use state::{Command, NewSitting};
+use state::Command;
 
 use super::officers::founded;
 use crate::harness::Cluster;
 
 const PASSWORD: &str = "mango river cricket lamp";
 
-/// Two officers, and paper 1v1 in a sitting that runs in Pune.
+/// Two officers, the exam `tet` and paper 1v1.
 struct Board {
     cluster: Cluster,
     officers: [String; 2],
 }
 
 impl Board {
-    async fn start(batch: String) -> Self {
+    async fn start() -> Self {
         let cluster = Cluster::start().await;
         let paper = cluster.file("paper.csv", "kind,key,stem,a,b\nchoice,A,One?,x,y\n");
         for words in [
@@ -37,28 +35,22 @@ impl Board {
         ] {
             assert_eq!(cluster.ctl(words).await, 0, "{words:?}");
         }
-        let sitting = Command::CreateSitting(NewSitting {
-            title: "Morning".into(),
-            paper: PAPER,
-            opens: Instant(0),
-            closes: Instant(1 << 42),
-            duration_ms: 60_000,
-            districts: vec![DistrictId(1)],
-            batch,
-            order_secret: Hash::ZERO,
-        });
-        cluster.running.centre().propose("test", sitting).await.unwrap();
         let officers = founded(&cluster).await;
         Self { cluster, officers }
     }
 
-    async fn run(&self, line: &str, flag: &str, file: &str) -> u8 {
-        let words: Vec<&str> = line.split(' ').chain([flag, file]).collect();
-        self.cluster.ctl(&words).await
+    /// Like [`Self::start`], with a sitting of the paper that runs in Pune.
+    async fn during_the_exam() -> Self {
+        let board = Self::start().await;
+        let sitting = samples::sitting("tet", PAPER, "Morning", Instant(0), Instant(1 << 42));
+        board.cluster.propose(sitting).await;
+        board
     }
 
     async fn officer(&self, index: usize, line: &str) -> u8 {
-        self.run(line, "--officer-token", &self.officers[index]).await
+        self.cluster
+            .run(&format!("{line} --token-file {}", self.officers[index]))
+            .await
     }
 
     async fn both(&self, line: &str) {
@@ -70,10 +62,9 @@ impl Board {
     /// Uses the account's invitation, and keeps its session in a file of its name.
     async fn activate(&self, name: &str) {
         let cluster = &self.cluster;
-        let secret = std::fs::read_to_string(&self.officers[0]).unwrap();
+        let session = std::fs::read_to_string(&self.officers[0]).unwrap();
         let url = cluster.url(&format!("accounts/{name}/invitation"));
-        let request = cluster.http().get(url).bearer_auth(&cluster.context.token);
-        let answer = request.header("pariksha-officer", secret.trim()).send().await;
+        let answer = cluster.http().get(url).bearer_auth(session).send().await;
         let part: Value = answer.unwrap().json().await.unwrap();
         let form = json!({ "invitation": part["code"], "password": PASSWORD });
         let done: Value = cluster.post(&format!("accounts/{name}/activate"), form).await;
@@ -87,7 +78,7 @@ impl Board {
 
     async fn person(&self, name: &str, line: &str) -> u8 {
         let session = self.cluster.path(name).display().to_string();
-        self.run(line, "--token-file", &session).await
+        self.cluster.run(&format!("{line} --token-file {session}")).await
     }
 
     /// The share, or the status of the refusal.
@@ -117,7 +108,7 @@ impl Board {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn each_holder_of_an_exams_paper_gets_one_share_and_no_officer_gets_any() {
-    let board = Board::start(batch_of("tet")).await;
+    let board = Board::during_the_exam().await;
     let cluster = &board.cluster;
     for name in ["chitra", "dev", "esha"] {
         board.add(name, "viewer").await;
@@ -165,7 +156,7 @@ async fn each_holder_of_an_exams_paper_gets_one_share_and_no_officer_gets_any() 
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_officer_approves_the_removal_of_the_last_node_during_an_exam() {
-    let board = Board::start(batch_of("tet")).await;
+    let board = Board::during_the_exam().await;
     let (cluster, node) = (&board.cluster, board.join().await);
     board.add("ravi", "engineer").await;
     assert_eq!(
@@ -182,13 +173,7 @@ async fn an_officer_approves_the_removal_of_the_last_node_during_an_exam() {
     assert_eq!(problem["awaited"]["requests"], json!([request.id]));
     assert_eq!(problem["awaited"]["kind"], "node-removal");
     assert_eq!(request.exam.as_deref(), Some("tet"));
-    // The released command line finds the id only after these words.
-    let (_, ids) = problem["detail"]
-        .as_str()
-        .unwrap()
-        .split_once("; nothing changes until")
-        .unwrap();
-    assert!(ids.contains(&request.id));
+    assert!(problem["detail"].as_str().unwrap().contains(&request.id));
 
     let approve = format!("approval approve {} --json", request.id);
     assert_eq!(board.person("ravi", &approve).await, 4);
@@ -199,8 +184,8 @@ async fn an_officer_approves_the_removal_of_the_last_node_during_an_exam() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn without_an_exam_one_engineer_removes_the_last_node() {
-    let board = Board::start(String::new()).await;
+async fn without_a_sitting_one_engineer_removes_the_last_node() {
+    let board = Board::start().await;
     let (cluster, node) = (&board.cluster, board.join().await);
     assert_eq!(cluster.ctl(&["node", "remove", "pune-1"]).await, 0);
     assert!(cluster.running.centre().read(|state| state.has_left(node)));
@@ -209,7 +194,7 @@ async fn without_an_exam_one_engineer_removes_the_last_node() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_proposer_refuses_to_deal_all_shares_to_one_officer() {
-    let board = Board::start(String::new()).await;
+    let board = Board::start().await;
     let act = state::Act::DealShares {
         paper: PAPER,
         officers: 3,

@@ -1,29 +1,34 @@
 //! What a planner is told about a sitting.
 
+use cluster::samples;
 use daemon::{Clock, SystemClock};
 use ops_api::{PlanWarning, PlannedSitting, SittingRow};
+use protocol::{
+    exam::ExamId,
+    ids::{PaperId, PaperRef, SittingId},
+    time::Instant,
+};
 use serde_json::json;
 
+use super::with_exam;
 use crate::harness::Cluster;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_doubtful_plan_gets_warnings_and_a_withdrawn_sitting_is_marked() {
-    let cluster = Cluster::start().await;
-    for district in ["Pune", "Beed"] {
-        assert_eq!(cluster.ctl(&["district", "add", district]).await, 0);
-    }
+    let cluster = with_exam().await;
+    assert_eq!(cluster.run("district add Beed").await, 0);
     let token = cluster.node_token("pune-1", "Pune").await;
     cluster.join_node(&token).await.unwrap();
     // Invited, but not joined.
     cluster.node_token("beed-1", "Beed").await;
-    for command in cluster::samples::paper(1) {
-        cluster.running.centre().propose("test", command).await.unwrap();
+    for command in samples::paper(1) {
+        cluster.propose(command).await;
     }
     let plan = async |minutes: [i64; 2], districts: &str| {
         let now = SystemClock.wall_ms();
         let [opens, closes] = minutes.map(|minutes| now + minutes * 60_000);
         let body = json!({
-            "paper": "1v1", "title": "T", "opens": opens, "closes": closes, "duration_ms": 3_600_000, "districts": [districts],
+            "exam": "tet", "paper": "1v1", "title": "T", "opens": opens, "closes": closes, "duration_ms": 3_600_000, "districts": [districts],
         });
         cluster.post::<PlannedSitting>("sittings", body).await.warnings
     };
@@ -34,7 +39,7 @@ async fn a_doubtful_plan_gets_warnings_and_a_withdrawn_sitting_is_marked() {
     let districts = vec!["Beed".into()];
     assert_eq!(plan([0, 60], "all").await, [PlanWarning::NoNode { districts }]);
     for (max, exit_code) in [("0.10.0", 0), ("new", 4)] {
-        let line = "sitting create --paper 1v1 --title T --opens now --closes +1h --duration 1h --districts all --node-max";
+        let line = "sitting create --exam tet --paper 1v1 --title T --opens now --closes +1h --duration 1h --node-max";
         let words: Vec<&str> = line.split(' ').chain([max]).collect();
         assert_eq!(cluster.ctl(&words).await, exit_code);
     }
@@ -59,10 +64,11 @@ async fn a_scheduled_release_keeps_its_distance_from_the_first_opening() {
         "paper import {} --title Science",
         cluster.file("paper.csv", "key,stem,a,b\nA,One?,yes,no\n")
     );
-    let plan = "sitting create --paper 1v1 --title Science --opens 2099-01-31T09:00:00+05:30 --closes 11:00 --duration 1h --districts all";
+    let plan = "sitting create --exam tet --paper 1v1 --title Science --opens 2099-01-31T09:00:00+05:30 --closes 11:00 --duration 1h";
     for line in [
         "district add Pune",
         "district add Beed",
+        "exam create tet --title TET",
         &import,
         plan,
         "paper schedule 1v1 --at 2099-01-31T08:45:00+05:30",
@@ -73,7 +79,7 @@ async fn a_scheduled_release_keeps_its_distance_from_the_first_opening() {
         cluster
             .running
             .centre()
-            .read(|state| state.schedule(cluster::samples::PAPER).map(|row| row.at))
+            .read(|state| state.schedule(samples::PAPER).map(|row| row.at))
     };
     let planned = release().unwrap();
     for (change, hours_later) in [
@@ -99,21 +105,32 @@ async fn a_scheduled_release_keeps_its_distance_from_the_first_opening() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn recent_lists_leave_out_old_sittings_but_no_open_one() {
-    let cluster = Cluster::start().await;
-    assert_eq!(cluster.ctl(&["district", "add", "Pune"]).await, 0);
-    let plan = |closes| {
-        cluster::samples::sitting(
-            "Test",
-            protocol::time::Instant(0),
-            protocol::time::Instant(closes),
-        )
+    let cluster = with_exam().await;
+    let old = PaperRef {
+        paper: PaperId(2),
+        ..samples::PAPER
     };
-    let ends = [SystemClock.wall_ms() + 3_600_000]
-        .into_iter()
-        .chain([10_000; 204]);
-    for command in cluster::samples::paper(1).into_iter().chain(ends.map(plan)) {
-        cluster.running.centre().propose("test", command).await.unwrap();
+    let open = samples::sitting(
+        "tet",
+        samples::PAPER,
+        "Test",
+        Instant(0),
+        Instant(SystemClock.wall_ms() + 3_600_000),
+    );
+    let past = samples::sitting("past", old, "Test", Instant(0), Instant(10_000));
+    let papers = samples::paper(1).into_iter().chain(samples::next_paper(old, 1));
+    for command in papers.chain([samples::exam("past"), open]).chain(vec![past; 204]) {
+        cluster.propose(command).await;
     }
+    let close =
+        state::closings::ClosingCommand::Close(ExamId::of("past"), (2..=205).map(SittingId).collect());
+    let act = state::Act::Subject(state::SubjectCommand::Closing(close));
+    cluster
+        .propose(state::Command::Decide { act, officer: None })
+        .await;
+    cluster
+        .until(|state| state.is_closed(SittingId(205)).then_some(()))
+        .await;
     for (query, first_past) in [("", 2), ("?recent=true", 6)] {
         let rows: Vec<SittingRow> = cluster.get(&format!("sittings{query}")).await;
         assert!(
@@ -122,7 +139,7 @@ async fn recent_lists_leave_out_old_sittings_but_no_open_one() {
                 .eq([1].into_iter().chain(first_past..=205)),
             "{query}"
         );
-        assert_eq!(rows[0].label, "Test (sitting 1)");
+        assert_eq!(rows[0].label, "Test (exam tet)");
         let overview: serde_json::Value = cluster.get(&format!("overview{query}")).await;
         assert_eq!(overview["sittings"], json!(rows));
         assert_eq!(overview["omits_older"], first_past > 2);

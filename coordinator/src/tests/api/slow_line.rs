@@ -2,7 +2,6 @@
 
 use std::{fmt::Write as _, net::SocketAddr, time::Duration};
 
-use ops_api::Registered;
 use tokio::{
     io::{AsyncReadExt, AsyncWriteExt},
     net::{TcpListener, TcpStream},
@@ -10,6 +9,7 @@ use tokio::{
     time::{Instant, sleep},
 };
 
+use super::{codes_flag, import, registered};
 use crate::harness::Cluster;
 
 const SILENCE: Duration = Duration::from_secs(2);
@@ -41,25 +41,25 @@ async fn an_upload_may_take_longer_than_the_read_timeout_while_it_keeps_coming()
         settings.ops.read_timeout_ms = SILENCE.as_millis() as u64;
     })
     .await;
-    assert_eq!(cluster.ctl(&["district", "add", "Pune"]).await, 0);
+    cluster
+        .run_all(&["district add Pune", "exam create tet --title TET"])
+        .await;
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let mut context = cluster.context.clone();
     context.urls = vec![format!("https://{}", listener.local_addr().unwrap())];
     cluster.write_context(&context);
 
-    let mut roster = "number,name,roll,district,batch\n".to_owned();
+    let mut list = "number,name,roll,district\n".to_owned();
     for number in 1..=1000 {
-        writeln!(roster, "{number},{},R{number},Pune,A", "Asha".repeat(20)).unwrap();
+        writeln!(list, "{number},{},R{number},Pune", "Asha".repeat(20)).unwrap();
     }
-    let (file, codes) = (cluster.file("roster.csv", &roster), cluster.path("codes.csv"));
-    let import = ["roster", "import", &file, "--codes", codes.to_str().unwrap()];
+    let flag = codes_flag(&cluster);
     let began = Instant::now();
     tokio::select! {
         () = relay(listener, cluster.running.ops_address(), Duration::from_millis(16)) => unreachable!(),
-        code = cluster.ctl(&import) => assert_eq!(code, 0),
+        code = import(&cluster, &list, &flag) => assert_eq!(code, 0),
     }
     assert!(began.elapsed() > SILENCE);
-    let registered: Registered = cluster.get("candidates").await;
-    assert_eq!(registered.candidates.len(), 1000);
+    assert_eq!(registered(&cluster).len(), 1000);
     cluster.stop().await;
 }

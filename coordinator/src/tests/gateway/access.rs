@@ -2,7 +2,7 @@
 
 use cluster::keys::own_certificates::IDENTITY_DIRECTORY;
 use link::{Fingerprint, Identity, Limits, join_connect};
-use ops_api::{OFFICER_HEADER, Permission, Status};
+use ops_api::{Permission, Status};
 use protocol::{
     feed::Document,
     ids::Sequence,
@@ -39,31 +39,26 @@ async fn every_operation_refuses_callers_without_its_permission() {
             cluster.context.urls[0],
             filled.collect::<Vec<_>>().join("/")
         );
-        let is_refused = async |token: Option<&str>, officer: Option<&str>| {
+        let is_refused = async |token: Option<&str>| {
             let mut request = http.request(spec.method.as_str().parse().unwrap(), &url);
             if let Some(token) = token {
                 request = request.bearer_auth(token);
-            }
-            if let Some(officer) = officer {
-                request = request.header(OFFICER_HEADER, officer);
             }
             let status = request.send().await.unwrap().status();
             assert_ne!(status, StatusCode::METHOD_NOT_ALLOWED, "{spec:?}");
             status == StatusCode::UNAUTHORIZED
         };
         let refused = [
-            is_refused(None, None).await,
-            is_refused(Some(""), None).await,
-            is_refused(Some("pko1-wrong"), None).await,
-            is_refused(Some(&host), None).await,
-            is_refused(Some(operator), Some("pkof1-wrong")).await,
-            is_refused(Some(operator), None).await,
+            is_refused(None).await,
+            is_refused(Some("")).await,
+            is_refused(Some("pko1-wrong")).await,
+            is_refused(Some(&host)).await,
+            is_refused(Some(operator)).await,
         ];
         let expected = match spec.permission {
-            Permission::Anyone => [false; 6],
-            Permission::Officers => [true, true, true, true, true, false],
-            Permission::Host => [true, true, true, false, true, true],
-            _ => [true, true, true, true, false, false],
+            Permission::Anyone => [false; 5],
+            Permission::Host => [true, true, true, false, true],
+            _ => [true, true, true, true, false],
         };
         assert_eq!(refused, expected, "{spec:?}");
     }
@@ -119,7 +114,7 @@ async fn a_node_hears_of_its_own_district_alone() {
         let documents = feed(link).await;
         let has = |is_it: fn(&Document) -> bool| documents.iter().any(is_it);
         assert!(has(|document| matches!(document, Document::Directory(_))));
-        assert_eq!(has(|document| matches!(document, Document::Roster(_))), is_own);
+        assert_eq!(has(|document| matches!(document, Document::Entrants(_))), is_own);
         assert_eq!(has(|document| matches!(document, Document::Sitting(_))), is_own);
         assert_eq!(has(|document| matches!(document, Document::Paper(_))), is_own);
     }

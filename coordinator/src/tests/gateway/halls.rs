@@ -1,6 +1,5 @@
-//! Seats from the roster to the sheets, and the halls' entries from a node's log to the board.
+//! Seats from the registrations to the sheets, and the halls' entries from a node's log to the board.
 
-use lists::roster_file::{Registrations, RosterFile};
 use ops_api::{
     Reconciliation,
     exam_day::{halls::HallSheets, overview::Progress},
@@ -13,16 +12,25 @@ use protocol::{
 };
 use serde_json::{Value, json};
 
-use super::steps::{Linked, attempt, exam, open, ship};
+use super::steps::{Linked, attempt, exam, open, results, ship};
 use crate::harness::{Cluster, Node};
 
 /// Puts both candidates into one hall.
 async fn seat(cluster: &Cluster) -> Hall {
-    let file = cluster.file(
-        "seats.csv",
-        "number,centre,Room,seat\n27001,A<B,3,A1\n27002,A<B,3,A2\n",
+    let venues = cluster.file(
+        "venues.csv",
+        "district,venue,address,hall,seats\nPune,A<B,Kothrud,3,9\n",
     );
-    assert_eq!(cluster.ctl(&["roster", "import", &file]).await, 0);
+    let seats = cluster.file(
+        "seats.csv",
+        "number,venue,Room,seat\n27001,A<B,3,1\n27002,A<B,3,2\n",
+    );
+    cluster
+        .run_all(&[
+            &format!("venue import {venues}"),
+            &format!("candidate import {seats} --exam tet"),
+        ])
+        .await;
     Hall {
         centre: "A<B".into(),
         name: "3".into(),
@@ -68,7 +76,7 @@ async fn enter(link: &link::Connection, node: &mut Node, acts: Vec<(AttemptKey, 
 async fn a_sheet_has_the_code_that_the_district_checks() {
     let cluster = Linked::start().await.cluster;
     let hall = seat(&cluster).await;
-    for change in [["27001", "--seat", "B1"], ["27002", "--district", "Nagpur"]] {
+    for change in [["27001", "--seat", "5"], ["27002", "--district", "Nagpur"]] {
         assert_eq!(
             cluster
                 .ctl(&[&["candidate", "correct"], &change[..]].concat())
@@ -77,16 +85,10 @@ async fn a_sheet_has_the_code_that_the_district_checks() {
         );
     }
     let record: Value = cluster.get("candidates/27001").await;
-    assert_eq!([&record["hall"], &record["seat"]], ["3", "B1"]);
-    assert!(
-        !text(&cluster, "candidates").await.contains("hall"),
-        "older clients refuse the field"
-    );
-    let too_long = json!({ "candidates": [{ "number": 27_001, "hall": "x".repeat(161) }] });
-    assert_eq!(
-        cluster.post::<Value>("roster/check", too_long).await["errors"][0]["line"],
-        1
-    );
+    assert_eq!([&record["hall"], &record["seat"]], ["3", "5"]);
+    let too_long = json!({ "entries": [{ "number": 27_001, "patch": { "hall": "x".repeat(161) } }] });
+    let checked: Value = cluster.post("exams/tet/registrations/check", too_long).await;
+    assert_eq!(checked["errors"][0]["line"], 1, "{checked}");
 
     let made: HallSheets = cluster.post("halls/sheets?day=1970-01-03", Value::Null).await;
     let [nagpur, pune] = &made.sheets[..] else {
@@ -121,7 +123,7 @@ async fn entries_reach_the_board_in_words_and_count_as_no_attempt() {
         cluster,
         mut node,
         link,
-    } = Linked::start().await;
+    } = Linked::over().await;
     let (hall, asha) = (seat(&cluster).await.id(), attempt());
     let (meera, ready) = (
         AttemptKey {
@@ -185,19 +187,17 @@ async fn entries_reach_the_board_in_words_and_count_as_no_attempt() {
 }
 
 async fn results_have_only_who_sat(cluster: &Cluster) {
-    assert_eq!(cluster.ctl(&["result", "score", "1"]).await, 0);
+    cluster.run_all(&["paper release 1v1", "exam close tet"]).await;
     assert!(
         text(cluster, "sittings/1/tables/events")
             .await
             .contains(": hall reported ready, by Kale (A<B, 3)")
     );
     assert_eq!(text(cluster, "sittings/1/attempts").await.lines().count(), 1);
+    let rows = results(cluster, "tet").await;
     assert_eq!(
-        text(cluster, "sittings/1/results?format=csv")
-            .await
-            .lines()
-            .count(),
-        2
+        rows.iter().map(|row| &row["status"]).collect::<Vec<_>>(),
+        ["scored", "absent"]
     );
     assert_eq!(text(cluster, "incidents").await, "[]");
     let sums: Reconciliation = cluster.get("sittings/1/reconciliation").await;
@@ -206,14 +206,4 @@ async fn results_have_only_who_sat(cluster: &Cluster) {
     };
     assert_eq!((pune.registered, pune.absent, pune.scored), (2, 1, 1));
     assert!(pune.differences.is_empty(), "{pune:?}");
-}
-
-#[test]
-fn a_centre_that_keeps_no_seats_is_sent_none() {
-    let mut known = Registrations::default();
-    known.add(serde_json::from_value(json!({ "candidates": [{ "number": 1, "name": "A" }] })).unwrap());
-    let file = RosterFile::read(b"number,centre,seat\n1,School,A1\n", Vec::new(), known, "");
-    assert!(file.loses_seats());
-    assert_eq!(file.difference().unchanged, 1);
-    assert!(!json!(file.known.chunk(&file.rows)).to_string().contains("seat"));
 }

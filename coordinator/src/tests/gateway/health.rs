@@ -20,20 +20,15 @@ async fn asks_for_a_bundle(cluster: &Cluster) -> bool {
 }
 
 /// The node links, says this, and loses its line.
-async fn cut_after(cluster: &Cluster, node: &Node, sittings: Option<Vec<(SittingId, Hash)>>) {
+async fn cut_after(cluster: &Cluster, node: &Node, sittings: Vec<(SittingId, Hash)>) {
     let link = cluster.link(&node.identity).await.unwrap();
     let mut stream = open(&link, Open::Ship).await;
-    if let Some(sittings) = sittings {
-        send(
-            &mut stream,
-            &Up::Health(Health {
-                is_replicated: false,
-                sittings,
-                slow_line: None,
-            }),
-        )
-        .await;
-    }
+    let health = Health {
+        is_replicated: false,
+        sittings,
+        slow_line: None,
+    };
+    send(&mut stream, &Up::Health(health)).await;
     report(&mut stream, node, Watermark::default()).await;
     assert!(!asks_for_a_bundle(cluster).await, "it has a line");
     link.close("the line is cut");
@@ -49,11 +44,6 @@ async fn a_district_needs_a_bundle_unless_it_had_its_paper_before_the_cut() {
     } = Linked::start().await;
     link.close("it never reports");
     assert!(asks_for_a_bundle(&cluster).await, "cut since it joined");
-    cut_after(&cluster, &node, None).await;
-    assert!(
-        !asks_for_a_bundle(&cluster).await,
-        "an earlier program does not say what it has"
-    );
 
     let blob = cluster.until(|state| Some(state.paper(paper())?.blob)).await;
     for (held, is_needed) in [
@@ -62,7 +52,7 @@ async fn a_district_needs_a_bundle_unless_it_had_its_paper_before_the_cut() {
         (vec![(SittingId(1), Hash::ZERO)], true),
         (vec![(SittingId(1), blob)], false),
     ] {
-        cut_after(&cluster, &node, Some(held.clone())).await;
+        cut_after(&cluster, &node, held.clone()).await;
         assert_eq!(asks_for_a_bundle(&cluster).await, is_needed, "{held:?}");
     }
 

@@ -1,55 +1,33 @@
-//! From responses that people mark to a rescored, compared, normalised, analysed and exported sitting: a real cluster, a
-//! real link, `parikshactl` as operators use it.
+//! From responses that people mark to an exam's result, analysis and exported tables: a real cluster, a real link, and
+//! `parikshactl` as operators use it.
 
-mod board;
 mod files;
 mod marks;
-mod property;
-mod sitting;
-mod size;
 mod review;
+mod sitting;
 
-use std::collections::BTreeMap;
-
-use cluster::keys::cluster_key::{ClusterKey, Secret};
-use ops_api::{MarkingRow, ResultRow, ScoreSetRow};
-use papers::{AnswerKey, Key};
-use protocol::{
-    ids::{ItemNo, KeyVersion, OptionId, ResponseSeq},
-    record::Event,
-};
-use state::Command;
+use ops_api::MarkingRow;
+use protocol::{exam::ExamId, ids::ResponseSeq, record::Event};
+use serde_json::{Value, json};
 
 use self::{
-    files::{
-        folders_hold_what_their_manifests_say, the_analysis_says_how_the_items_did,
-        the_merit_list_can_be_recomputed_from_its_file,
-    },
-    sitting::{events, paper, sat},
+    files::{both_formats_hold_the_same_tables, the_analysis_says_how_the_items_did},
+    sitting::{events, sat},
 };
-use super::{
-    Down, Open,
-    steps::{Linked, open, ship},
-};
-use crate::harness::{Cluster, Node};
+use super::steps::{Linked, Row, results, rows};
+use crate::harness::Cluster;
 
-/// What a file of scripts says: the response by script.
-fn scripts(cluster: &Cluster, name: &str) -> Vec<BTreeMap<String, String>> {
-    let mut csv = csv::Reader::from_path(cluster.path(name)).unwrap();
-    csv.deserialize().map(Result::unwrap).collect()
-}
-
-async fn exported(cluster: &Cluster, marker: &str, more: &[&str]) -> Vec<BTreeMap<String, String>> {
+async fn exported(cluster: &Cluster, marker: &str, more: &[&str]) -> Vec<Row> {
     let name = format!("scripts-{marker}.csv");
     let out = cluster.path(&name).display().to_string();
     let mut line = vec!["marks", "export", "2", "2", "--marker", marker, "--out", &out];
     line.extend(more);
     assert_eq!(cluster.ctl(&line).await, 0);
-    scripts(cluster, &name)
+    rows(out)
 }
 
 /// Writes a marker's file: marks by the beginning of the response.
-fn filled(cluster: &Cluster, rows: &[BTreeMap<String, String>], marks: &[(&str, &str)]) -> String {
+fn filled(cluster: &Cluster, rows: &[Row], marks: &[(&str, &str)]) -> String {
     let mut text = "sitting,item,script,marks,response\n".to_owned();
     for row in rows {
         let given = marks
@@ -82,50 +60,46 @@ async fn status(cluster: &Cluster) -> [u32; 6] {
     ]
 }
 
-async fn totals(cluster: &Cluster) -> Vec<(u32, String, u16)> {
-    assert_eq!(cluster.ctl(&["result", "score", "2"]).await, 0);
-    let rows: Vec<ResultRow> = cluster.get("sittings/2/results").await;
-    rows.iter()
-        .map(|row| (row.candidate.0, row.total.clone(), row.unmarked))
-        .collect()
+/// Returns the candidates' totals by number. A total that waits for a person has a question mark.
+async fn totals(cluster: &Cluster) -> Vec<String> {
+    let total = |row: &Row| {
+        format!(
+            "{}{}",
+            row["total"],
+            if row["status"] == "pending" { "?" } else { "" }
+        )
+    };
+    results(cluster, "essay").await.iter().map(total).collect()
 }
 
-fn expected(rows: [(u32, &str, u16); 4]) -> Vec<(u32, String, u16)> {
-    rows.map(|(candidate, total, unmarked)| (candidate, total.to_owned(), unmarked))
-        .to_vec()
+/// Admits a candidate's answers that arrived after the closing. It must be the exam's first exception.
+async fn admit(cluster: &Cluster, candidate: u32) {
+    let exception = json!({ "admit": { "attempts": [candidate] }, "reason": "A broken line" });
+    cluster.post::<Value>("exams/essay/exceptions", exception).await;
+    cluster
+        .until(|state| state.edition(ExamId::of("essay"), 2)?.signature().map(drop))
+        .await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn responses_are_marked_blind_by_two_moderated_scored_rescored_and_exported() {
-    let Linked {
-        cluster,
-        mut node,
-        link,
-    } = Linked::start().await;
-    sat(&cluster, &mut node, &link).await;
-    assert_eq!(status(&cluster).await, [3, 3, 0, 0, 0, 0]);
-    let unmarked = [
-        (27_002, "2", 1),
-        (27_003, "-0.5", 1),
-        (27_004, "2", 1),
-        (27_005, "-0.5", 0),
-    ];
-    assert_eq!(totals(&cluster).await, expected(unmarked));
+async fn responses_are_marked_blind_by_two_moderated_counted_and_exported() {
+    let mut linked = sat().await;
+    assert_eq!(status(&linked.cluster).await, [3, 3, 0, 0, 0, 0]);
+    assert_eq!(totals(&linked.cluster).await, ["2?", "-0.5?", "2?", "-0.5"]);
 
-    two_markers_and_a_moderator(&cluster).await;
-    let marked = [
-        (27_002, "6", 0),
-        (27_003, "0.5", 0),
-        (27_004, "4.5", 0),
-        (27_005, "-0.5", 0),
-    ];
-    assert_eq!(totals(&cluster).await, expected(marked));
+    two_markers_and_a_moderator(&linked.cluster).await;
+    assert_eq!(totals(&linked.cluster).await, ["6", "0.5", "4.5", "-0.5"]);
+    more_of_an_attempt_makes_a_new_script(&mut linked).await;
 
-    more_of_an_attempt_makes_a_new_script(&cluster, &mut node, &link).await;
-    a_corrected_key_leaves_the_old_scores_readable(&cluster).await;
-    the_merit_list_can_be_recomputed_from_its_file(&cluster).await;
+    let cluster = linked.cluster;
+    let correction = cluster.file("key.csv", "item,key\n1,A\n");
+    assert_eq!(
+        cluster.run(&format!("paper key correct 2v1 {correction}")).await,
+        0
+    );
+    assert_eq!(totals(&cluster).await, ["3.5", "3", "2.5", "-0.5"]);
     the_analysis_says_how_the_items_did(&cluster).await;
-    folders_hold_what_their_manifests_say(&cluster).await;
+    both_formats_hold_the_same_tables(&cluster).await;
     cluster.stop().await;
 }
 
@@ -147,7 +121,7 @@ async fn a_markers_file_says_nothing_of_whose_it_is(cluster: &Cluster) {
             assert!(!shown.join(" ").contains(told), "{told} in {row:?}");
         }
     }
-    let is_formula = |row: &BTreeMap<String, String>| row["response"].starts_with("'=HYPERLINK");
+    let is_formula = |row: &Row| row["response"].starts_with("'=HYPERLINK");
     assert!(
         rows.iter().any(is_formula),
         "a formula must not reach a spreadsheet"
@@ -222,7 +196,9 @@ async fn a_third_person_decides(cluster: &Cluster) {
         [3, 0, 0, 3, 0, 0],
         "1.5 is within the tolerance now"
     );
+    assert_eq!(totals(cluster).await[2], "4.75", "their mean counts");
     assert_eq!(cluster.ctl(&["marks", "tolerance", "2", "2", "0"]).await, 0);
+    assert_eq!(totals(cluster).await[2], "2?");
     let file = filled(cluster, &differing, &[("The Kri", "2.5")]);
     assert_eq!(
         import(cluster, &file, "asha", &["--moderate"]).await,
@@ -257,17 +233,16 @@ async fn a_third_person_decides(cluster: &Cluster) {
     );
 }
 
-/// A text that arrives after it was marked is another script: the old mark does not count for it.
-async fn more_of_an_attempt_makes_a_new_script(cluster: &Cluster, node: &mut Node, link: &link::Connection) {
+/// A text that an exception admits after it was marked is another script: the old mark does not count for it.
+async fn more_of_an_attempt_makes_a_new_script(linked: &mut Linked) {
     let mut late = events(27_004, 2, "The Krishna, and more.");
     let Event::Answered { seq, .. } = &mut late[2].1 else {
         panic!("an answer stands there");
     };
     *seq = ResponseSeq(9);
-    let mut stream = open(link, Open::Ship).await;
-    let frame = node.frame(late).bytes().clone();
-    let answer = ship(&mut stream, node, vec![frame]).await;
-    assert!(matches!(answer, Down::Delivered { .. }), "{answer:?}");
+    linked.deliver([late]).await;
+    let cluster = &linked.cluster;
+    admit(cluster, 27_004).await;
     let rows: Vec<MarkingRow> = cluster.get("sittings/2/marks").await;
     assert_eq!((rows[0].new, rows[0].outdated), (1, 1));
     for (marker, marks) in [("asha", "3"), ("bela", "3")] {
@@ -275,91 +250,5 @@ async fn more_of_an_attempt_makes_a_new_script(cluster: &Cluster, node: &mut Nod
         let file = filled(cluster, &rows, &[("The Krishna, and", marks)]);
         assert_eq!(import(cluster, &file, marker, &[]).await, 0);
     }
-    let marked = [
-        (27_002, "6", 0),
-        (27_003, "0.5", 0),
-        (27_004, "5", 0),
-        (27_005, "-0.5", 0),
-    ];
-    assert_eq!(totals(cluster).await, expected(marked));
-}
-
-async fn a_corrected_key_leaves_the_old_scores_readable(cluster: &Cluster) {
-    let centre = cluster.running.centre();
-    let held = centre.read(|state| state.answer_key(paper(), KeyVersion(1)).unwrap().wrapped.clone());
-    let cluster_key = ClusterKey::read(&cluster.path("cluster.key")).unwrap();
-    let plain = cluster_key.unwrap(Secret::Answers(paper()), &held).unwrap();
-    let mut key = AnswerKey::from_bytes(&plain).unwrap();
-    key.items.get_mut(&ItemNo(1)).unwrap().key = Key::Choice(OptionId(1));
-    let wrapped = cluster_key
-        .wrap(Secret::Answers(paper()), &key.to_bytes().unwrap())
-        .unwrap();
-    let command = Command::CorrectKey {
-        paper: paper(),
-        wrapped_answer_key: wrapped,
-    };
-    centre.propose("test", command).await.unwrap();
-
-    let rescored = [
-        (27_002, "3.5", 0),
-        (27_003, "3", 0),
-        (27_004, "2.5", 0),
-        (27_005, "-0.5", 0),
-    ];
-    assert_eq!(totals(cluster).await, expected(rescored));
-    let sets: Vec<ScoreSetRow> = cluster.get("sittings/2/versions").await;
-    let shown: Vec<(u16, u32, bool)> = sets
-        .iter()
-        .map(|set| (set.key_version, set.rows, set.stands))
-        .collect();
-    assert_eq!(shown, [(1, 4, false), (2, 4, true)]);
-    let before: Vec<ResultRow> = cluster.get("sittings/2/results?key_version=1").await;
-    assert_eq!(before[0].total, "6", "the old set stays readable");
-    the_differences_are_listed(cluster).await;
-}
-
-async fn the_differences_are_listed(cluster: &Cluster) {
-    let answer = cluster
-        .http()
-        .get(cluster.url("sittings/2/compare?from=1&to=2"))
-        .bearer_auth(&cluster.context.token)
-        .send()
-        .await
-        .unwrap();
-    let lines = answer.text().await.unwrap();
-    let changed: Vec<serde_json::Value> = lines
-        .lines()
-        .map(|line| serde_json::from_str(line).unwrap())
-        .collect();
-    let differences: Vec<(i64, &str)> = changed
-        .iter()
-        .map(|row| {
-            (
-                row["candidate"].as_i64().unwrap(),
-                row["difference"].as_str().unwrap(),
-            )
-        })
-        .collect();
-    assert_eq!(
-        differences,
-        [(27_002, "-2.5"), (27_003, "2.5"), (27_004, "-2.5")],
-        "27005 was wrong before and after"
-    );
-    assert_eq!(
-        changed[0]["items"],
-        serde_json::json!([{ "item": 1, "from": "2", "to": "-0.5" }])
-    );
-    assert_eq!(
-        cluster
-            .ctl(&["result", "compare", "2", "--from", "1", "--to", "2"])
-            .await,
-        0
-    );
-    assert_eq!(
-        cluster
-            .ctl(&["result", "compare", "2", "--from", "1", "--to", "7"])
-            .await,
-        4
-    );
-    assert_eq!(cluster.ctl(&["result", "versions", "2"]).await, 0);
+    assert_eq!(totals(cluster).await, ["6", "0.5", "5", "-0.5"]);
 }

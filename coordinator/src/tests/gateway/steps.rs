@@ -1,6 +1,6 @@
 //! What the gateway's tests do again and again: a prepared cluster, a whole exam, streams.
 
-use std::time::Duration;
+use std::{collections::BTreeMap, time::Duration};
 
 use bytes::Bytes;
 use cluster::keys::authority;
@@ -21,6 +21,7 @@ use protocol::{
     wire::centre::{BlobAnswer, Counts, Down, Open, Refusal, Report, Up},
 };
 use serde::{Serialize, de::DeserializeOwned};
+use serde_json::{Value, json};
 
 use crate::harness::{Cluster, LONG, Node};
 
@@ -28,6 +29,11 @@ pub(super) const PAPER: &str = "kind,key,stem,a,b,c,marks,penalty\n\
     choice,B,Capital of Maharashtra?,Pune,Mumbai,Nashik,2,0.5\n\
     choices,A;C,Rivers?,Godavari,Sahyadri,Krishna,2,0\n\
     number,3.5,Seven halves?,,,,1,0\n";
+
+const HOUR_MS: i64 = 3_600_000;
+
+/// One row of a CSV file, by column.
+pub(super) type Row = BTreeMap<String, String>;
 
 pub(super) async fn send<T: Serialize>(stream: &mut FramedStream, message: &T) {
     stream.send_message(message).await.unwrap();
@@ -59,7 +65,7 @@ pub(super) async fn ship(stream: &mut FramedStream, node: &Node, frames: Vec<Byt
     receive(stream).await
 }
 
-/// A prepared cluster, its node in Pune, and the node's link.
+/// A cluster with the exam `tet`, its node in Pune, and the node's link. Asha and Meera are registered for sitting 1.
 pub(super) struct Linked {
     pub(super) cluster: Cluster,
     pub(super) node: Node,
@@ -67,16 +73,45 @@ pub(super) struct Linked {
 }
 
 impl Linked {
+    /// The sitting is open, and its paper is sealed.
     pub(super) async fn start() -> Self {
         Self::start_named(&[]).await
     }
 
-    /// The same; the ops API has these names too.
+    /// Like [`Self::start`], and the ops API has these names too.
     pub(super) async fn start_named(names: &[&str]) -> Self {
-        let cluster = Cluster::start_named(names).await;
-        let node = prepare(&cluster).await;
+        Self::prepare(Cluster::start_named(names).await, 0).await
+    }
+
+    /// The sitting is over, so the exam can be closed.
+    pub(super) async fn over() -> Self {
+        Self::prepare(Cluster::start().await, 5).await
+    }
+
+    async fn prepare(cluster: Cluster, hours_ago: i64) -> Self {
+        cluster
+            .run_all(&["district add Pune", "district add Nagpur"])
+            .await;
+        plan(&cluster, "tet", PAPER, hours_ago).await;
+        register(&cluster, "tet", &[(27_001, "Asha"), (27_002, "Meera")]).await;
+        let token = cluster.node_token("pune-1", "Pune").await;
+        let node = cluster.join_node(&token).await.unwrap();
+        assert_eq!(
+            (node.joined.name.as_str(), node.joined.coordinators.len()),
+            ("pune-1", 1)
+        );
         let link = cluster.link(&node.identity).await.unwrap();
         Self { cluster, node, link }
+    }
+
+    /// Ships one frame for each list of records.
+    pub(super) async fn deliver(&mut self, records: impl IntoIterator<Item = Vec<(AttemptKey, Event)>>) {
+        let frames = records
+            .into_iter()
+            .map(|some| self.node.frame(some).bytes().clone())
+            .collect();
+        let answer = ship(&mut open(&self.link, Open::Ship).await, &self.node, frames).await;
+        assert!(matches!(answer, Down::Delivered { .. }), "{answer:?}");
     }
 }
 
@@ -111,53 +146,62 @@ pub(super) async fn until_shown(cluster: &Cluster, line: &str) {
     assert!(in_time, "{line} does not come to stand in\n{page}");
 }
 
-/// Two candidates, one paper, one sitting, one node in Pune; gives the node.
-async fn prepare(cluster: &Cluster) -> Node {
-    for district in ["Pune", "Nagpur"] {
-        assert_eq!(cluster.ctl(&["district", "add", district]).await, 0);
-    }
-    let roster = cluster.file(
-        "roster.csv",
-        "number,name,roll,district\n27001,Asha,R1,Pune\n27002,Meera,R2,Pune\n",
+/// Creates an exam with the next paper and one sitting in Pune, which opened `hours_ago` for two hours.
+pub(super) async fn plan(cluster: &Cluster, exam: &str, paper: &str, hours_ago: i64) {
+    let create = format!("exam create {exam} --title {}", exam.to_uppercase());
+    let import = format!("paper import {} --title Sample", cluster.file("paper.csv", paper));
+    cluster.run_all(&[&create, &import]).await;
+    let centre = cluster.running.centre();
+    let (number, opens) = (
+        centre.read(|state| state.papers().count()),
+        centre.now().0 - hours_ago * HOUR_MS,
     );
-    let codes = cluster.path("codes.csv").display().to_string();
+    let sitting = json!({
+        "exam": exam, "paper": format!("{number}v1"), "title": "Morning", "districts": ["Pune"],
+        "opens": opens, "closes": opens + 2 * HOUR_MS, "duration_ms": HOUR_MS,
+    });
+    cluster.post::<Value>("sittings", sitting).await;
+}
+
+/// Registers people in Pune by number and name. Each roll number is `R` and the number's last digit.
+pub(super) async fn register(cluster: &Cluster, exam: &str, people: &[(u32, &str)]) {
+    let entry = |(number, name): &(u32, &str)| {
+        let patch = json!({ "name": name, "roll": format!("R{}", number % 10), "preferences": [1] });
+        json!({ "number": number, "access_code": protocol::roster::access_code(rand::random()), "patch": patch })
+    };
+    let entries = json!({ "entries": people.iter().map(entry).collect::<Vec<_>>() });
+    cluster
+        .post::<Value>(&format!("exams/{exam}/registrations"), entries)
+        .await;
+}
+
+pub(super) fn rows(file: impl AsRef<std::path::Path>) -> Vec<Row> {
+    let rows = csv::Reader::from_path(file).unwrap().into_deserialize();
+    rows.map(Result::unwrap).collect()
+}
+
+/// Returns a closed exam's results, as `exam results` writes them.
+pub(super) async fn results(cluster: &Cluster, exam: &str) -> Vec<Row> {
+    let out = cluster.path(&format!("results-{}.csv", rand::random::<u64>()));
     assert_eq!(
         cluster
-            .ctl(&["roster", "import", &roster, "--codes", &codes])
+            .run(&format!("exam results {exam} --out {}", out.display()))
             .await,
         0
     );
-    let paper = cluster.file("paper.csv", PAPER);
+    rows(out)
+}
+
+/// Returns a table of a closed sitting, as `sitting export` writes it.
+pub(super) async fn table(cluster: &Cluster, sitting: u32, name: &str) -> Vec<Row> {
+    let out = cluster.path(&format!("sitting-{}", rand::random::<u64>()));
     assert_eq!(
         cluster
-            .ctl(&["paper", "import", &paper, "--title", "Sample"])
+            .run(&format!("sitting export {sitting} --out {}", out.display()))
             .await,
         0
     );
-    let create = [
-        "sitting",
-        "create",
-        "--paper",
-        "1v1",
-        "--title",
-        "Morning",
-        "--opens",
-        "now",
-        "--closes",
-        "+2h",
-        "--duration",
-        "60m",
-        "--districts",
-        "pune",
-    ];
-    assert_eq!(cluster.ctl(&create).await, 0);
-    let token = cluster.node_token("pune-1", "Pune").await;
-    let node = cluster.join_node(&token).await.unwrap();
-    assert_eq!(
-        (node.joined.name.as_str(), node.joined.coordinators.len()),
-        ("pune-1", 1)
-    );
-    node
+    rows(out.join(format!("{name}.csv")))
 }
 
 pub(super) fn paper() -> PaperRef {

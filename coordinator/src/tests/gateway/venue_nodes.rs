@@ -7,7 +7,6 @@ use protocol::{
     feed::{Document, DocumentKey, FeedEntry, HeldDocument},
     hash::Hash,
     ids::{CandidateId, DistrictId, Revision, SittingId},
-    time::Instant,
     wire::{
         centre::{BlobAnswer, FeedMessage, Open},
         whereabouts::Whereabouts,
@@ -15,7 +14,7 @@ use protocol::{
 };
 use state::{Command, SubjectCommand, retirement::RetirementCommand};
 
-use super::steps::{Linked, PAPER, open, receive};
+use super::steps::{self, Linked, PAPER, open, receive};
 use crate::harness::{Cluster, Node};
 
 const PUNE: DistrictId = DistrictId(1);
@@ -193,8 +192,8 @@ async fn a_venue_gets_its_own_bundle_and_learns_another_seat_only_from_the_right
 async fn a_retired_sitting_is_not_called_lost_and_leaves_bundles() {
     let Linked { cluster, node, link } = Linked::start().await;
     let centre = cluster.running.centre().clone();
-    let past = cluster::samples::sitting("Past", Instant(0), Instant(60_000));
-    centre.propose("test", past).await.unwrap();
+    steps::plan(&cluster, "past", PAPER, 3 * 365 * 24).await;
+    cluster.run_all(&["paper release 2v1", "exam close past"]).await;
     let past = DocumentKey::Sitting(SittingId(2));
     cluster.until(|state| state.has_site_keys().then_some(())).await;
     let held = centre.read(|state| state.feed(PUNE, Revision(0), usize::MAX));

@@ -3,7 +3,7 @@
 
 use std::{path::Path, process::Command as Program, time::Duration};
 
-use cluster::raft::Centre;
+use cluster::{raft::Centre, samples};
 use protocol::{
     epoch::Epoch,
     frame::{EncodedRecord, FrameBuilder},
@@ -11,7 +11,7 @@ use protocol::{
         AttemptKey, CandidateId, DeviceTag, Incarnation, ItemNo, LogId, NodeId, OptionId, ResponseSeq,
         SittingId,
     },
-    limits::{ENTRY_BYTES_MAX, ROSTER_PAGE_MAX},
+    limits::ENTRY_BYTES_MAX,
     record::{Event, Record},
     response::Response,
     time::{Instant, When},
@@ -22,6 +22,7 @@ use tokio::time::Instant as Since;
 
 use crate::harness::{self, Cluster};
 
+const EXAM: &str = "years";
 const STARTS: usize = 5;
 /// What ten times the attempts may cost, of which as many are open.
 const RATIO_MAX: f64 = 1.5;
@@ -39,7 +40,8 @@ async fn give(centre: &Centre, commands: Vec<Command>) {
 }
 
 async fn prepare(centre: &Centre) {
-    give(centre, cluster::samples::paper(ITEMS).into()).await;
+    give(centre, samples::paper(ITEMS).into()).await;
+    give(centre, vec![samples::exam(EXAM)]).await;
     let sitting = |number: u32| {
         let opens = i64::from(number) * 100_000;
         let closes = if number > OVER {
@@ -47,15 +49,19 @@ async fn prepare(centre: &Centre) {
         } else {
             opens + 50_000
         };
-        cluster::samples::sitting(&format!("Exam {number}"), Instant(opens), Instant(closes))
+        samples::sitting(
+            EXAM,
+            samples::PAPER,
+            &format!("Exam {number}"),
+            Instant(opens),
+            Instant(closes),
+        )
     };
-    give(centre, (1..=OVER + 1).map(sitting).collect()).await;
-    let numbers: Vec<u32> = (1..=CANDIDATES).collect();
-    for some in numbers.chunks(4 * ROSTER_PAGE_MAX) {
-        let import = |page: &[u32]| Command::ImportCandidates {
-            candidates: cluster::samples::candidates(page.iter().copied(), ""),
-        };
-        give(centre, some.chunks(ROSTER_PAGE_MAX).map(import).collect()).await;
+    for number in 1..=OVER + 1 {
+        give(centre, vec![sitting(number)]).await;
+    }
+    for first in (1..=CANDIDATES).step_by(250) {
+        give(centre, vec![samples::register(EXAM, first..first + 250)]).await;
     }
 }
 
@@ -63,7 +69,7 @@ fn records(sitting: u32, candidate: u32) -> impl Iterator<Item = Record> {
     let epoch = Epoch::first(DeviceTag(5));
     let started = Event::Started {
         epoch,
-        paper: cluster::samples::PAPER,
+        paper: samples::PAPER,
         deadline: Instant(i64::from(sitting) * 100_000 + 20_000),
     };
     let answered = (1..=ITEMS).map(move |item| Event::Answered {
@@ -156,16 +162,7 @@ async fn years_of_exams() {
         let centre = cluster.running.centre().clone();
         prepare(&centre).await;
         for sitting in 1..=OVER {
-            // As the scorer does: else its scores would be evicted and loaded again, each second.
-            let _loaded = centre.load(SittingId(sitting)).await.unwrap();
             sit(&centre, node, sitting, (attempts - OPEN_ATTEMPTS) / OVER).await;
-            for first in (1..=(attempts - OPEN_ATTEMPTS) / OVER).step_by(500) {
-                give(
-                    &centre,
-                    vec![cluster::samples::scores(SittingId(sitting), first..first + 500)],
-                )
-                .await;
-            }
         }
         sit(&centre, node, OVER + 1, OPEN_ATTEMPTS).await;
         drop(centre);

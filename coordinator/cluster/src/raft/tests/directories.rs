@@ -7,23 +7,23 @@ use protocol::ids::CandidateId;
 use state::Command;
 use store::durable::{Batch, Durable};
 
-use super::cluster::{Cluster, eventually};
-use crate::{
-    raft::{
-        RaftSettings, StateDiskError,
-        salvage::Salvage,
-        state_disk::StateDisk,
-        state_machine::{EvictionPolicy, Machine},
-    },
-    samples,
+use super::{
+    cluster::{Cluster, eventually},
+    old_data,
+};
+use crate::raft::{
+    RaftSettings, StateDiskError,
+    salvage::Salvage,
+    state_disk::StateDisk,
+    state_machine::{EvictionPolicy, Machine},
 };
 
 const PEOPLE: u32 = 3000;
 const CANDIDATES_TAG: u8 = 7;
 
 async fn enrol(cluster: &Cluster, numbers: std::ops::Range<u32>) {
-    let candidates = samples::candidates(numbers, "");
-    cluster.give(1, Command::EnrolPastWithdrawn { candidates }).await;
+    let candidates = old_data::candidates(numbers, "");
+    cluster.replay(Command::EnrolPastWithdrawn { candidates }).await;
 }
 
 /// Returns a stopped coordinator whose roster has a directory.

@@ -11,12 +11,14 @@ use super::{writer::Writer, *};
 
 const SITTING: SittingId = SittingId(1);
 
-/// An exam that closed long ago.
+/// Plans a sitting that closed long ago. It is outside any exam, because the cluster is below the level that has exams.
 pub(super) async fn plan(cluster: &Cluster, at: u64) {
-    let sitting = crate::samples::sitting("Long ago", Instant(0), Instant(10_000));
-    for command in crate::samples::paper(1).into_iter().chain([sitting]) {
+    for command in crate::samples::paper(1) {
         cluster.give(at, command).await;
     }
+    cluster
+        .replay(old_data::sitting("Long ago", Instant(0), Instant(10_000)))
+        .await;
 }
 
 fn is_evicted(centre: &Centre) -> bool {
@@ -108,8 +110,8 @@ async fn evicted_scores_are_added_to_kept_over_a_restart_and_reach_a_newcomer() 
     plan(&cluster, 1).await;
     // Each piece has half of the one before; so many that the log is purged.
     for piece in 0..60 {
-        let given = crate::samples::scores(SITTING, piece * 5 + 1..=piece * 5 + 10);
-        let outcome = cluster.centre(1).propose("test", given).await.unwrap();
+        let given = old_data::scores(SITTING, piece * 5 + 1..=piece * 5 + 10);
+        let outcome = cluster.replay(given).await;
         assert_eq!(
             outcome,
             Outcome::Scores {
@@ -158,9 +160,9 @@ async fn an_evicted_roster_is_changed_kept_over_a_restart_and_reaches_a_newcomer
     let mut expected = BTreeMap::new();
     // Each piece has half of the one before; so many that the log is purged.
     for piece in 0..60 {
-        let candidates = crate::samples::candidates(piece * 20 + 1..=piece * 20 + 40, &piece.to_string());
+        let candidates = old_data::candidates(piece * 20 + 1..=piece * 20 + 40, &piece.to_string());
         expected.extend(candidates.iter().map(|one| (one.id, one.clone())));
-        cluster.give(1, Command::ImportCandidates { candidates }).await;
+        cluster.replay(Command::ImportCandidates { candidates }).await;
         cluster.centre(1).inner.machine.evict_pages(0);
         assert_eq!(cluster.centre(1).read(state::State::loaded_rows), 0);
     }

@@ -11,15 +11,12 @@ use protocol::{
     ids::{CoordinatorId, PaperId, PaperRef, Sequence, SittingId},
     time::Instant,
 };
-use state::{
-    Act, Command, SubjectCommand,
-    closings::ClosingCommand,
-    exam::{ExamCommand, ExamSettings},
-};
+use state::{Act, Command, SubjectCommand, closings::ClosingCommand};
 
 use super::{
     cluster::{Cluster, copy, eventually, settings},
     eviction::plan,
+    old_data,
     writer::Writer,
 };
 use crate::{
@@ -38,10 +35,12 @@ impl OpenExam {
     async fn new(voters: u64) -> Self {
         let cluster = Cluster::of(voters).await;
         let node = cluster.register_node("mumbai-1").await;
-        let sitting = samples::sitting("Open", Instant(0), Instant(4_000_000_000_000));
-        for command in samples::paper(1).into_iter().chain([sitting]) {
+        for command in samples::paper(1) {
             cluster.give(1, command).await;
         }
+        cluster
+            .replay(old_data::sitting("Open", Instant(0), Instant(4_000_000_000_000)))
+            .await;
         let mut exam = Self {
             cluster,
             nodes: [node.with_next_log(), node],
@@ -87,21 +86,9 @@ impl OpenExam {
             paper: PaperId(2),
             ..samples::PAPER
         };
-        let [_, mut publish] = samples::paper(1);
-        if let Command::PublishPaper { outline, .. } = &mut publish {
-            outline.paper = paper;
-        }
-        let mut plan = samples::sitting("Past", Instant(0), Instant(10_000));
-        if let Command::CreateSitting(new) = &mut plan {
-            (new.paper, new.batch) = (paper, protocol::exam::batch_of("past"));
-        }
-        let settings = ExamSettings {
-            title: "Past".into(),
-            board: "Board".into(),
-            report_before_minutes: 60,
-        };
-        let create = SubjectCommand::Exam(ExamCommand::Create("past".into(), settings));
-        for command in [Command::Subject(create), publish, plan] {
+        let [_, publish] = samples::next_paper(paper, 1);
+        let plan = samples::sitting("past", paper, "Past", Instant(0), Instant(10_000));
+        for command in [samples::exam("past"), publish, plan] {
             self.cluster.give(1, command).await;
         }
         self.nodes.iter_mut().for_each(|node| node.sitting = past);

@@ -17,6 +17,7 @@ use state::Command;
 use super::{
     cluster::{Cluster, eventually, settings},
     eviction::plan,
+    old_data,
     writer::Writer,
 };
 use crate::raft::{Centre, Span, make_alone};
@@ -86,8 +87,8 @@ impl PastExam {
 
     /// Plans sitting 2, and delivers 50 answers of it in another log.
     pub(crate) async fn hold_next_exam(&self) {
-        let sitting = crate::samples::sitting("Next", Instant(20_000), Instant(30_000));
-        self.cluster.give(1, sitting).await;
+        let sitting = old_data::sitting("Next", Instant(20_000), Instant(30_000));
+        self.cluster.replay(sitting).await;
         let mut node = self.node.with_next_log();
         node.sitting = SittingId(2);
         self.cluster.give(1, node.frames(10, 5)).await;

@@ -4,7 +4,7 @@ use std::net::{SocketAddr, TcpListener};
 
 use serde_json::{Value, json};
 
-use super::board::{Board, ESSAY, Mode, PAPER, RIGHT, WRONG};
+use super::board::{Board, ESSAY, PAPER, RIGHT, WRONG};
 use crate::harness::Cluster;
 
 /// Compares the first officer's preview with that of the only request, which the second officer then approves.
@@ -43,7 +43,7 @@ async fn previewed(board: &Board, path: &str, body: impl ToString, names: (&str,
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn both_officers_get_one_preview_from_the_exam_day_to_the_publication() {
-    let board = Board::running(Mode::Exam, PAPER, &[1, 2]).await;
+    let board = Board::running(PAPER, &[1, 2]).await;
     let more = json!({ "change": { "kind": "more-time", "seconds": 600 }, "districts": ["mumbai"], "reason": "A power cut" });
     previewed(&board, "sittings/1/changes", more, ("change", "preview")).await;
     board.sit(1, 1, RIGHT).await;
@@ -78,7 +78,7 @@ async fn both_officers_get_one_preview_from_the_exam_day_to_the_publication() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_second_officer_reads_that_a_key_correction_scales_the_markers_marks() {
-    let board = Board::running(Mode::Exam, ESSAY, &[1]).await;
+    let board = Board::running(ESSAY, &[1]).await;
     board.write_essay(1).await;
     board.close().await;
     let preview = previewed(
@@ -125,8 +125,8 @@ async fn the_console_shows_the_second_officer_the_html_that_the_first_confirmed(
     let cluster = Cluster::start_with(&[], |settings| {
         settings.console.plain_address = address.to_string();
     });
-    let board = Board::on(cluster.await, Mode::Exam, PAPER).await;
-    board.enrol(&[1], "real").await;
+    let board = Board::on(cluster.await, PAPER).await;
+    board.enrol(&[1]).await;
     board.plan("asha", "1v1", "real", -1..120).await.unwrap();
     board.release("1v1").await;
     board.sit(1, 1, RIGHT).await;

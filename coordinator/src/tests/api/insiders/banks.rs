@@ -6,7 +6,7 @@ use cluster::keys::{cluster_key::ClusterKey, paper_key::paper_key};
 use protocol::{ids::PaperRef, paper::Paper};
 use serde_json::{Value, json};
 
-use super::board::{Board, Mode, PAPER, RIGHT, refused};
+use super::board::{Board, PAPER, RIGHT, refused};
 use crate::harness;
 
 pub(super) fn request(sources: &[&str], papers: u16, rows: &Value) -> Value {
@@ -79,7 +79,7 @@ fn setters_file(place: usize) -> String {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn forty_shifts_get_papers_that_share_no_question_although_the_centre_restarts() {
-    let mut board = Board::with_paper(Mode::Exam, &setters_file(0)).await;
+    let mut board = Board::with_paper(&setters_file(0)).await;
     for place in 1..20 {
         board
             .send("setter", "papers?title=Part", &setters_file(place))
@@ -138,7 +138,7 @@ async fn forty_shifts_get_papers_that_share_no_question_although_the_centre_rest
 async fn a_later_draw_takes_what_is_left_and_a_shortage_changes_nothing() {
     let file = "unit,passage,key,stem,a,b\nProse,A tale.,A,Who #1#?,he,she\nProse,A tale.,A,When #2#?,now,then\n\
         Prose,A poem.,A,Who #3#?,he,she\nProse,A poem.,A,When #4#?,now,then\nWords,,A,Which #5#?,this,that\nWords,,A,Which #6#?,this,that\n";
-    let board = Board::with_paper(Mode::Exam, file).await;
+    let board = Board::with_paper(file).await;
     for other in ["unit,key,stem,a,b\nWords,B,which #5#,that,this\n", PAPER] {
         board.send("setter", "papers?title=Other", other).await.unwrap();
     }
@@ -182,7 +182,7 @@ async fn a_long_file_is_proofread_whole_and_sealed_in_parts_and_two_draws_take_t
     let file = (0..1001)
         .map(|n| format!("\nA,Which #{n}#?,p,q"))
         .fold("key,stem,a,b".to_owned(), |all, row| all + &row);
-    let board = Board::with_paper(Mode::Exam, &file).await;
+    let board = Board::with_paper(&file).await;
     let (path, out) = (
         board.cluster.file("bank.csv", &file),
         board.cluster.path("proof.html"),
@@ -228,7 +228,7 @@ async fn questions_whose_copies_have_different_keys_are_avoided() {
             .map(|n| format!("\n{key},Which #{n}#?,p,q"))
             .fold("key,stem,a,b\nA,Which #0#?,p,q".to_owned(), |all, row| all + &row)
     };
-    let board = Board::with_paper(Mode::Exam, &file("A")).await;
+    let board = Board::with_paper(&file("A")).await;
     board
         .send("setter", "papers?title=Other", &file("B"))
         .await
@@ -243,7 +243,6 @@ async fn questions_whose_copies_have_different_keys_are_avoided() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_question_that_is_used_again_has_its_corrected_key() {
     let board = Board::with_paper(
-        Mode::Exam,
         "tags,key,stem,a,b,c,d\nx,A,One #1#?,p,q,r,s\ny,A,Two #2#?,p,q,r,s\nz,A,Three #3#?,p,q,r,s\n",
     )
     .await;
@@ -254,11 +253,11 @@ async fn a_question_that_is_used_again_has_its_corrected_key() {
     );
     body["blueprint"]["reuse"] = true.into();
     board.draw(body.clone()).await;
-    board.enrol(&[1], "real").await;
+    board.enrol(&[1]).await;
     board.plan("asha", "2v1", "real", -300..-240).await.unwrap();
     board.release("2v1").await;
     board.sit(1, 1, RIGHT).await;
-    board.finish().await;
+    board.close().await;
     assert_eq!(board.totals().await, ["1"]);
     assert_eq!(
         board.get("asha", "papers/2v1/sources").await.unwrap()[0],
@@ -277,11 +276,7 @@ async fn a_question_that_is_used_again_has_its_corrected_key() {
     board.release("3v1").await;
     board.sit(2, 1, RIGHT).await;
     board.close().await;
-    board.score("bala", 2).await.unwrap();
-    assert_eq!(
-        board.get("bala", "sittings/2/results").await.unwrap()[0]["total"],
-        "3"
-    );
+    assert_eq!(board.totals().await, ["3"]);
 
     board
         .send("asha", "papers/3v1/key", "item,dropped\n2,yes\n")

@@ -2,12 +2,11 @@
 
 use std::{collections::BTreeMap, fmt::Debug, ops::Range, sync::Mutex};
 
-use cluster::keys::{account_secrets, cluster_key::ClusterKey};
 use exams::sheet::Sheet;
-use protocol::{exam::ExamId, ids::LogId, role::Role, time::Instant, watermark::Watermark};
+use protocol::{exam::ExamId, ids::LogId, role::Role, watermark::Watermark};
 use reqwest::Method;
 use serde_json::{Value, json};
-use state::{AccessChange, Act, Command, Credentials, Profile, State};
+use state::{Command, Profile, State};
 
 use crate::harness::Cluster;
 
@@ -35,15 +34,8 @@ const MINUTE: i64 = 60_000;
 /// The JSON or text of a success, or the text of an error.
 pub(super) type Reply = Result<Value, String>;
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Mode {
-    Batch,
-    Exam,
-}
-
 pub(super) struct Board {
     pub(super) cluster: Cluster,
-    pub(super) mode: Mode,
     http: reqwest::Client,
     pub(super) tokens: BTreeMap<&'static str, String>,
     /// Of Mumbai's node and of Pune's, each with its end and its last record's time.
@@ -63,29 +55,30 @@ pub(super) fn tet() -> ExamId {
 }
 
 impl Board {
-    /// With the sealed paper `1v1`, and in [`Mode::Exam`] with the exam `tet`.
-    pub(super) async fn with_paper(mode: Mode, paper: &str) -> Self {
-        Self::on(Cluster::start().await, mode, paper).await
+    /// With the sealed paper `1v1` and the exam `tet`.
+    pub(super) async fn with_paper(paper: &str) -> Self {
+        Self::on(Cluster::start().await, paper).await
     }
 
     /// Like [`Self::with_paper`], on a cluster with the test's own settings.
-    pub(super) async fn on(cluster: Cluster, mode: Mode, paper: &str) -> Self {
-        let mut board = Self::without_accounts(cluster, mode).await;
+    pub(super) async fn on(cluster: Cluster, paper: &str) -> Self {
+        let mut board = Self::without_accounts(cluster).await;
         for (name, role) in ACCOUNTS {
             board.add_account(name, role).await;
         }
         board.send("setter", "papers?title=TET", paper).await.unwrap();
-        if mode == Mode::Exam {
-            board
-                .post("asha", "exams", json!({ "name": "tet", "title": "TET" }))
-                .await
-                .unwrap();
-        }
+        board.create_exam("tet", "TET").await;
         board
     }
 
+    pub(super) async fn create_exam(&self, name: &str, title: &str) {
+        self.post("asha", "exams", json!({ "name": name, "title": title }))
+            .await
+            .unwrap();
+    }
+
     /// Has only the districts and their nodes.
-    pub(super) async fn without_accounts(cluster: Cluster, mode: Mode) -> Self {
+    pub(super) async fn without_accounts(cluster: Cluster) -> Self {
         let (mut logs, mut node_keys) = (Vec::new(), Vec::new());
         for district in ["mumbai", "pune"] {
             cluster
@@ -102,39 +95,37 @@ impl Board {
             logs: logs.into(),
             node_keys,
             cluster,
-            mode,
         }
     }
 
     /// Sitting 1 is open, and its paper released.
-    pub(super) async fn running(mode: Mode, paper: &str, people: &[u32]) -> Self {
-        Self::planned(mode, paper, people, -1..120).await
+    pub(super) async fn running(paper: &str, people: &[u32]) -> Self {
+        Self::planned(paper, people, -1..120).await
     }
 
     /// Sitting 1 has closed.
-    pub(super) async fn over(mode: Mode, paper: &str, people: &[u32]) -> Self {
-        Self::planned(mode, paper, people, -300..-240).await
+    pub(super) async fn over(paper: &str, people: &[u32]) -> Self {
+        Self::planned(paper, people, -300..-240).await
     }
 
-    /// All have handed in, an exam is closed, and sitting 1 is scored.
-    pub(super) async fn scored(mode: Mode, given: &[(u32, [u8; 3])]) -> Self {
-        let board = Self::running(mode, PAPER, &given.iter().map(|(id, _)| *id).collect::<Vec<_>>()).await;
+    /// All have handed in, and the exam is closed.
+    pub(super) async fn closed(given: &[(u32, [u8; 3])]) -> Self {
+        let board = Self::running(PAPER, &given.iter().map(|(id, _)| *id).collect::<Vec<_>>()).await;
         for (id, given) in given {
             board.sit(1, *id, *given).await;
         }
-        board.finish().await;
+        board.close().await;
         board
     }
 
-    async fn planned(mode: Mode, paper: &str, people: &[u32], minutes: Range<i64>) -> Self {
-        let board = Self::with_paper(mode, paper).await;
-        board.enrol(people, "real").await;
+    async fn planned(paper: &str, people: &[u32], minutes: Range<i64>) -> Self {
+        let board = Self::with_paper(paper).await;
+        board.enrol(people).await;
         board.plan("asha", "1v1", "real", minutes).await.unwrap();
         board.release("1v1").await;
         board
     }
 
-    /// Without a password or an app: the test makes the session itself.
     async fn add_account(&mut self, name: &'static str, role: Role) {
         let profile = Profile {
             name: name.into(),
@@ -154,25 +145,7 @@ impl Board {
         } else {
             vec![Some("asha"), Some("bala")]
         };
-        for officer in approvers {
-            let (act, officer) = (
-                Act::Access(AccessChange::AddAccount(profile.clone())),
-                officer.map(str::to_owned),
-            );
-            self.propose(Command::Decide { act, officer }).await;
-        }
-        let account = || self.read(|state| state.account(name).unwrap().clone());
-        self.propose(Command::SetCredentials {
-            name: name.into(),
-            generation: account().generation,
-            credentials: Credentials {
-                password_hash: "none".into(),
-                wrapped_totp: None,
-            },
-        })
-        .await;
-        let key = ClusterKey::read(&self.cluster.path("cluster.key")).unwrap();
-        let session = account_secrets::session(&key, &account(), Instant(Self::now() + 600 * MINUTE));
+        let session = self.cluster.add_account(profile, &approvers).await;
         self.tokens.insert(name, session);
     }
 
@@ -284,40 +257,34 @@ impl Board {
         self.approve().await;
     }
 
-    /// Numbers from 100 on are in Pune.
-    pub(super) async fn enrol(&self, people: &[u32], batch: &str) {
-        let district = |id: u32| if id < 100 { 1 } else { 2 };
-        if self.mode == Mode::Exam {
-            let entry = |id: &u32| {
-                let patch = json!({ "name": format!("Teacher {id}"), "preferences": [district(*id)] });
-                json!({ "number": id, "access_code": protocol::roster::access_code(rand::random()), "patch": patch })
-            };
-            let entries: Vec<_> = people.iter().map(entry).collect();
-            self.post("asha", "exams/tet/registrations", json!({ "entries": entries }))
-                .await
-                .unwrap();
-            return;
-        }
-        let mut candidates = cluster::samples::candidates(people.iter().copied(), batch);
-        for one in &mut candidates {
-            (one.name, one.district.0) = (format!("Teacher {}", one.id), district(one.id.0));
-        }
-        self.propose(Command::Enrol { candidates }).await;
+    /// Registers people for `tet`. Numbers from 100 on are in Pune.
+    pub(super) async fn enrol(&self, people: &[u32]) {
+        let entry = |id: &u32| {
+            let district = if *id < 100 { 1 } else { 2 };
+            let patch = json!({ "name": format!("Teacher {id}"), "preferences": [district] });
+            json!({ "number": id, "access_code": protocol::roster::access_code(rand::random()), "patch": patch })
+        };
+        let entries: Vec<_> = people.iter().map(entry).collect();
+        self.post("asha", "exams/tet/registrations", json!({ "entries": entries }))
+            .await
+            .unwrap();
     }
 
     /// The window is in minutes from now.
-    pub(super) fn plan_body(mode: Mode, paper: &str, batch: &str, minutes: Range<i64>) -> Value {
+    pub(super) fn plan_body(paper: &str, title: &str, minutes: Range<i64>) -> Value {
         let [opens, closes] = [minutes.start, minutes.end].map(|minutes| Self::now() + minutes * MINUTE);
-        let mut body = json!({ "paper": paper, "title": batch, "opens": opens, "closes": closes, "duration_ms": 30 * MINUTE, "districts": ["mumbai", "pune"] });
-        match mode {
-            Mode::Batch => body["batch"] = batch.into(),
-            Mode::Exam => body["exam"] = "tet".into(),
-        }
+        json!({ "exam": "tet", "paper": paper, "title": title, "opens": opens, "closes": closes, "duration_ms": 30 * MINUTE, "districts": ["mumbai", "pune"] })
+    }
+
+    /// Like [`Self::plan_body`], for another exam.
+    pub(super) fn plan_body_in(exam: &str, paper: &str, title: &str, minutes: Range<i64>) -> Value {
+        let mut body = Self::plan_body(paper, title, minutes);
+        body["exam"] = exam.into();
         body
     }
 
-    pub(super) async fn plan(&self, who: &str, paper: &str, batch: &str, minutes: Range<i64>) -> Reply {
-        self.post(who, "sittings", Self::plan_body(self.mode, paper, batch, minutes))
+    pub(super) async fn plan(&self, who: &str, paper: &str, title: &str, minutes: Range<i64>) -> Reply {
+        self.post(who, "sittings", Self::plan_body(paper, title, minutes))
             .await
     }
 
@@ -333,14 +300,6 @@ impl Board {
             .await;
     }
 
-    /// Closes an exam, and scores sitting 1.
-    pub(super) async fn finish(&self) {
-        if self.mode == Mode::Exam {
-            self.close().await;
-        }
-        self.score("bala", 1).await.unwrap();
-    }
-
     pub(super) async fn except(&self, admit: Value) -> Result<(), String> {
         let before = self.sheets();
         self.post(
@@ -353,11 +312,6 @@ impl Board {
         self.approve().await;
         self.signed().await;
         Ok(())
-    }
-
-    pub(super) async fn score(&self, who: &str, sitting: u32) -> Reply {
-        self.post(who, &format!("sittings/{sitting}/score"), json!({}))
-            .await
     }
 
     /// Gives the only script of item 1 these marks.
@@ -375,20 +329,17 @@ impl Board {
         self.send(who, &format!("marks?marker={marker}"), &file).await
     }
 
-    /// Sitting 1's as CSV, with its column of warnings.
+    /// Returns the exam's list of results, as CSV.
     pub(super) async fn results(&self) -> String {
-        self.get("bala", "sittings/1/results?format=csv")
-            .await
-            .unwrap()
-            .to_string()
+        self.text("exams/tet/results").await
     }
 
+    /// Returns the totals of the candidates who have marks, by number.
     pub(super) async fn totals(&self) -> Vec<String> {
-        let rows = self.get("bala", "sittings/1/results").await.unwrap();
-        rows.as_array()
-            .unwrap()
-            .iter()
-            .map(|row| row["total"].as_str().unwrap().to_owned())
+        let csv = self.results().await;
+        let rows = csv::Reader::from_reader(csv.as_bytes()).into_records();
+        rows.map(|row| row.unwrap()[3].to_owned())
+            .filter(|total| !total.is_empty())
             .collect()
     }
 

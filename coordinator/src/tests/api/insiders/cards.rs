@@ -2,11 +2,11 @@
 
 use serde_json::json;
 
-use super::board::{Board, Mode, PAPER};
+use super::board::{Board, PAPER};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_photo_whose_name_could_mean_two_people_is_nobodys() {
-    let board = Board::with_paper(Mode::Exam, PAPER).await;
+    let board = Board::with_paper(PAPER).await;
     let entries = [(1, "2"), (2, "TET/7")].map(|(number, application)| {
         let patch = json!({ "name": "Teacher", "application": application, "preferences": [1] });
         json!({ "number": number, "access_code": protocol::roster::access_code(rand::random()), "patch": patch })

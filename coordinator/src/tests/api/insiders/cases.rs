@@ -8,7 +8,7 @@ use protocol::{
 };
 use serde_json::{Value, json};
 
-use super::board::{Board, Mode, PAPER, RIGHT, refused};
+use super::board::{Board, PAPER, RIGHT, refused};
 
 pub(super) fn entry(id: u8, deed: impl Into<Deed>) -> Vec<Event> {
     FullEntry::new(Instant(Board::now()), "Kale".into(), deed).events(EntryId([id; 6]))
@@ -53,7 +53,7 @@ async fn plan_resit(board: &Board, candidates: Value, hours_ahead: i64) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn incidents_become_cases_and_routine_or_crossed_out_ones_do_not() {
-    let board = Board::running(Mode::Batch, PAPER, &[1, 2, 3, 4, 5, 100]).await;
+    let board = Board::running(PAPER, &[1, 2, 3, 4, 5, 100]).await;
     let write = async |node, who: &[u32], id, kind| {
         for candidate in who {
             board
@@ -114,7 +114,7 @@ async fn incidents_become_cases_and_routine_or_crossed_out_ones_do_not() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_case_is_decided_by_an_approved_resit_for_all_and_opens_again_if_that_is_cancelled() {
-    let board = Board::over(Mode::Exam, PAPER, &[1, 2, 3, 4, 5]).await;
+    let board = Board::over(PAPER, &[1, 2, 3, 4, 5]).await;
     for candidate in [1, 2] {
         let events = entry(1, incident(IncidentKind::Power, "", None));
         board.record(0, (1, candidate), events).await;
@@ -171,7 +171,7 @@ async fn evict_and_reconcile(board: &Board) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_report_stays_whole_and_open_past_the_closing_until_two_officers_end_it() {
-    let board = Board::over(Mode::Exam, PAPER, &[1, 2, 3]).await;
+    let board = Board::over(PAPER, &[1, 2, 3]).await;
     let text = "\"चिठ्ठी\" सापडली.\n".repeat(200);
     for event in entry(1, report(&text)) {
         board.record(0, (1, 1), vec![event]).await;
@@ -244,7 +244,7 @@ async fn a_report_stays_whole_and_open_past_the_closing_until_two_officers_end_i
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_leave_for_an_unlocked_computer_is_a_case_that_the_hall_cannot_cross_out() {
-    let board = Board::running(Mode::Exam, PAPER, &[1]).await;
+    let board = Board::running(PAPER, &[1]).await;
     let leave = Deed::LockWaived {
         device: DeviceTag(1),
         why: "The stick does not boot".into(),

@@ -8,14 +8,14 @@ use results::verify::{self, Evidence, FaultKind};
 use serde_json::{Value, json};
 
 use super::{
-    board::{Board, Mode, PAPER, RIGHT, Reply, WRONG, refused},
+    board::{Board, PAPER, RIGHT, Reply, WRONG, refused},
     cases::entry,
 };
 
 /// Sitting 1 is open, and its paper's key is dealt in shares. Nobody releases it.
 async fn opened_by_shares(people: &[u32]) -> Board {
-    let board = Board::with_paper(Mode::Exam, PAPER).await;
-    board.enrol(people, "").await;
+    let board = Board::with_paper(PAPER).await;
+    board.enrol(people).await;
     board.plan("asha", "1v1", "real", -1..120).await.unwrap();
     let dealing = json!({ "holders": ["asha", "bala"], "need": 2 });
     board
@@ -173,7 +173,7 @@ async fn codes_times_and_details_are_kept_also_when_undone_or_when_the_sitting_h
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_change_after_the_preview_is_never_signed_unseen_and_a_resit_has_its_own_list() {
-    let board = Board::over(Mode::Exam, PAPER, &[1, 2]).await;
+    let board = Board::over(PAPER, &[1, 2]).await;
     board.sit(1, 1, RIGHT).await;
     let asked = board.post("asha", "exams/tet/closing", json!({})).await.unwrap();
     correct(&board, 1, json!({ "name": "Nephew" })).await.unwrap();
@@ -232,7 +232,7 @@ async fn a_change_after_the_preview_is_never_signed_unseen_and_a_resit_has_its_o
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_exception_shows_and_signs_what_a_hall_did_in_the_late_logs_that_it_admits() {
-    let board = Board::over(Mode::Exam, PAPER, &[1, 101]).await;
+    let board = Board::over(PAPER, &[1, 101]).await;
     let mut delayed = Vec::new();
     for events in [
         board.whole_attempt(1, WRONG),

@@ -10,7 +10,7 @@ use protocol::{
 use serde_json::{Value, json};
 
 use super::{
-    board::{Board, Mode, PAPER, RIGHT, refused},
+    board::{Board, PAPER, RIGHT, refused},
     cases::entry,
 };
 
@@ -45,7 +45,7 @@ fn on_sheets(board: &Board) -> Value {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn nobody_who_sat_is_just_absent_and_time_is_shown_by_its_parts() {
-    let board = Board::running(Mode::Exam, PAPER, &[1, 2, 3, 4, 100]).await;
+    let board = Board::running(PAPER, &[1, 2, 3, 4, 100]).await;
     for (candidate, mark) in [(1, Act::Present), (2, Act::Absent), (4, Act::Absent)] {
         board.record(0, (1, candidate), entry(1, mark)).await;
     }
@@ -120,7 +120,7 @@ async fn nobody_who_sat_is_just_absent_and_time_is_shown_by_its_parts() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn sheets_and_results_follow_the_corrections_that_an_edition_covers() {
-    let board = Board::over(Mode::Exam, PAPER, &[1, 2, 100]).await;
+    let board = Board::over(PAPER, &[1, 2, 100]).await;
     board
         .record(0, (1, 1), entry(1, corrected("ur", Some(("Lab", "B2")))))
         .await;
@@ -178,7 +178,7 @@ async fn sheets_and_results_follow_the_corrections_that_an_edition_covers() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_replaced_code_reaches_feed_and_sheets_and_a_nodes_later_one_is_followed() {
-    let board = Board::running(Mode::Exam, PAPER, &[1, 100]).await;
+    let board = Board::running(PAPER, &[1, 100]).await;
     let (hall, day) = (Hall::default().id(), Day::of(Instant(Board::now())));
     let date = jiff::Timestamp::from_second(day.0 * 86_400)
         .unwrap()
@@ -247,7 +247,7 @@ async fn a_replaced_code_reaches_feed_and_sheets_and_a_nodes_later_one_is_follow
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_portal_that_is_invited_again_keeps_its_ca() {
-    let board = Board::with_paper(Mode::Exam, PAPER).await;
+    let board = Board::with_paper(PAPER).await;
     for ca in ["CA", ""] {
         let body = json!({ "url": "https://results.example.org", "is_offline": true, "ca_certificate": ca });
         board.post("engineer", "portals", body).await.unwrap();
@@ -261,8 +261,8 @@ async fn a_portal_that_is_invited_again_keeps_its_ca() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_halls_learn_a_papers_languages_before_its_release() {
-    let board = Board::with_paper(Mode::Exam, PAPER).await;
-    board.enrol(&[1], "real").await;
+    let board = Board::with_paper(PAPER).await;
+    board.enrol(&[1]).await;
     let before = board.read(state::State::revision);
     board.plan("asha", "1v1", "real", 600..720).await.unwrap();
     let feed = board.read(|state| state.feed(DistrictId(1), before, 1_000));

@@ -19,7 +19,7 @@ use service::close::sheets::Sheets;
 use state::{Command, SubjectCommand, closings::ClosingCommand};
 
 use super::{
-    board::{Board, Mode, PAPER, RIGHT, WRONG, refused, tet},
+    board::{Board, PAPER, RIGHT, WRONG, refused, tet},
     hall::answered,
 };
 
@@ -59,7 +59,7 @@ fn from_another_device() -> Event {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_district_that_was_cut_off_is_admitted_by_one_exception() {
-    let board = Board::over(Mode::Exam, PAPER, &[1, 2, 3, 101, 102]).await;
+    let board = Board::over(PAPER, &[1, 2, 3, 101, 102]).await;
     board.sit(1, 1, RIGHT).await;
     board.begin(0, 1, 2, WRONG).await;
     board.record(0, (1, 2), vec![from_another_device()]).await;
@@ -87,7 +87,7 @@ async fn a_district_that_was_cut_off_is_admitted_by_one_exception() {
         (&json!([2, 101]), &json!([2]))
     );
     assert!(preview["nodes"].to_string().contains("pune-1"));
-    board.finish().await;
+    board.close().await;
     assert_eq!(board.sheets().len(), 5, "absentees have a sheet too");
     refused(
         board.post("asha", "exams/tet/closing", json!({})).await,
@@ -98,7 +98,6 @@ async fn a_district_that_was_cut_off_is_admitted_by_one_exception() {
     for frame in waiting {
         board.deliver(frame).await;
     }
-    board.score("asha", 1).await.unwrap();
     assert_eq!(board.totals().await, ["3", "0", "0"]);
     let arrivals = board.get("bala", "exams/tet/arrivals").await.unwrap();
     assert_eq!(
@@ -112,7 +111,6 @@ async fn a_district_that_was_cut_off_is_admitted_by_one_exception() {
         "awaits-approval",
     );
     board.approve().await;
-    board.score("asha", 1).await.unwrap();
     assert_eq!(
         board.totals().await,
         ["3", "1", "1", "0"],
@@ -129,7 +127,7 @@ async fn a_district_that_was_cut_off_is_admitted_by_one_exception() {
 /// A new leader meets attempts that have gone on since the heads were frozen.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_sheets_are_those_at_the_frozen_heads_whenever_they_are_computed() {
-    let board = Board::over(Mode::Exam, PAPER, &[1, 2]).await;
+    let board = Board::over(PAPER, &[1, 2]).await;
     board.sit(1, 1, WRONG).await;
     board.answer_again(1, 1, WRONG).await;
     assert!(
@@ -156,10 +154,10 @@ async fn the_sheets_are_those_at_the_frozen_heads_whenever_they_are_computed() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_reserve_stays_sealed_until_the_resit_on_it_has_its_own_closing() {
-    let board = Board::with_paper(Mode::Exam, PAPER).await;
+    let board = Board::with_paper(PAPER).await;
     board.send("setter", "papers?title=Reserve", PAPER).await.unwrap();
-    board.enrol(&[1, 2], "").await;
-    let mut plan = Board::plan_body(Mode::Exam, "1v1", "Morning", -300..-240);
+    board.enrol(&[1, 2]).await;
+    let mut plan = Board::plan_body("1v1", "Morning", -300..-240);
     plan["reserve"] = "2v1".into();
     board.post("asha", "sittings", plan).await.unwrap();
     for paper in ["1v1", "2v1"] {
@@ -167,7 +165,7 @@ async fn a_reserve_stays_sealed_until_the_resit_on_it_has_its_own_closing() {
     }
     board.sit(1, 1, RIGHT).await;
     board.sit(1, 2, WRONG).await;
-    board.finish().await;
+    board.close().await;
     let has_key = async |paper| {
         board
             .send(
@@ -179,16 +177,6 @@ async fn a_reserve_stays_sealed_until_the_resit_on_it_has_its_own_closing() {
     };
     assert!(has_key("1v1").await.unwrap().to_string().contains("Kalsubai"));
     refused(has_key("2v1").await, "stays sealed");
-    refused(
-        board
-            .post(
-                "asha",
-                "sittings",
-                Board::plan_body(Mode::Batch, "2v1", "x", -9..-5),
-            )
-            .await,
-        "unused reserve",
-    );
     refused(board.plan("asha", "2v1", "Private", 5..90).await, "is closed");
 
     let resit = |paper| json!({ "paper": paper, "opens": Board::now(), "closes": Board::now() + 7_200_000, "candidates": [2], "reason": "Power cut" });
@@ -206,9 +194,9 @@ async fn a_reserve_stays_sealed_until_the_resit_on_it_has_its_own_closing() {
         "still runs",
     );
     board.sit(3, 2, RIGHT).await;
-    refused(board.score("asha", 3).await, "stays sealed");
+    refused(board.get("asha", "sittings/3/analysis").await, "stays sealed");
     board.close().await;
-    assert_eq!(board.score("asha", 3).await.unwrap()["scored"], 1);
+    assert_eq!(board.totals().await, ["3", "3"]);
     assert_eq!(
         board
             .sheets()
@@ -223,7 +211,7 @@ async fn a_reserve_stays_sealed_until_the_resit_on_it_has_its_own_closing() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_sheet_that_is_larger_than_a_command_is_stored_in_parts() {
-    let board = Board::over(Mode::Exam, PAPER, &[1, 2]).await;
+    let board = Board::over(PAPER, &[1, 2]).await;
     board.begin(0, 1, 1, RIGHT).await;
     for item in 4..30 {
         board
@@ -246,34 +234,8 @@ async fn a_sheet_that_is_larger_than_a_command_is_stored_in_parts() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_exam_adopts_a_sitting_by_batch_with_its_people() {
-    let mut board = Board::over(Mode::Batch, PAPER, &[1, 2]).await;
-    board.sit(1, 1, RIGHT).await;
-    board.finish().await;
-    board
-        .post("asha", "exams", json!({ "name": "tet", "title": "TET" }))
-        .await
-        .unwrap();
-    board
-        .post_foretold("asha", "exams/tet/adopt", json!({ "sittings": [1] }))
-        .await
-        .unwrap();
-    board.approve().await;
-    board.cluster.until(|state| state.sittings().next()?.exam()).await;
-    refused(board.get("asha", "sittings/1/results").await, "stays sealed");
-    board.mode = Mode::Exam;
-    board.finish().await;
-    assert_eq!(
-        (board.sheets().len(), board.totals().await),
-        (2, vec!["3".to_owned()])
-    );
-    assert!(board.results().await.contains("Teacher 1"));
-    board.stop().await;
-}
-
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_restored_centre_closes_once_half_of_its_nodes_are_connected() {
-    let board = Board::running(Mode::Exam, PAPER, &[1]).await;
+    let board = Board::running(PAPER, &[1]).await;
     board.sit(1, 1, RIGHT).await;
     let restored = SubjectCommand::Closing(ClosingCommand::NoteRestored);
     board.propose(Command::Subject(restored)).await;
@@ -304,7 +266,7 @@ async fn a_restored_centre_closes_once_half_of_its_nodes_are_connected() {
 /// The test signs the edition that the centre has lost.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_lost_edition_is_taken_back_only_with_the_sheets_that_were_signed() {
-    let board = Board::scored(Mode::Exam, &[(1, WRONG), (2, RIGHT)]).await;
+    let board = Board::closed(&[(1, WRONG), (2, RIGHT)]).await;
     let key = ClusterKey::read(&board.cluster.path("cluster.key"))
         .unwrap()
         .board_key();

@@ -4,7 +4,7 @@ use ops_api::SittingRow;
 use protocol::time::Instant;
 use serde_json::json;
 
-use super::board::{Board, Mode, PAPER, RIGHT, refused};
+use super::board::{Board, PAPER, RIGHT, refused};
 
 impl Board {
     async fn only_sitting(&self) -> SittingRow {
@@ -14,8 +14,8 @@ impl Board {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_refused_closing_says_for_whom_it_waits_and_until_when() {
-    let board = Board::with_paper(Mode::Exam, PAPER).await;
-    board.enrol(&[1, 2], "real").await;
+    let board = Board::with_paper(PAPER).await;
+    board.enrol(&[1, 2]).await;
     let patch = json!({ "patch": { "extra_permille": 500 } });
     board
         .post("asha", "candidates/2/registrations", patch)
@@ -29,7 +29,7 @@ async fn a_refused_closing_says_for_whom_it_waits_and_until_when() {
     }
     board.stop().await;
 
-    let board = Board::running(Mode::Exam, PAPER, &[1, 2, 3]).await;
+    let board = Board::running(PAPER, &[1, 2, 3]).await;
     let close = async || board.post("asha", "exams/tet/closing", json!({})).await;
     board.sit(1, 1, RIGHT).await;
     refused(close().await, "2 candidates have not begun");
@@ -40,7 +40,7 @@ async fn a_refused_closing_says_for_whom_it_waits_and_until_when() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn extra_time_moves_the_end_and_lengthens_the_attempt_once_all_have_it() {
-    let board = Board::running(Mode::Exam, PAPER, &[1, 101]).await;
+    let board = Board::running(PAPER, &[1, 101]).await;
     for (district, minutes) in [("mumbai", 30), ("pune", 40)] {
         let more = json!({ "change": { "kind": "more-time", "seconds": 600 }, "districts": [district], "reason": "A power cut" });
         board.post("asha", "sittings/1/changes", more).await.unwrap();

@@ -22,7 +22,7 @@ use protocol::{exam::ExamId, ids::DistrictId};
 use serde_json::{Value, json};
 use state::Profile;
 
-use super::board::{Board, Mode, PAPER};
+use super::board::{Board, PAPER};
 
 /// An examiner who is limited to Mumbai.
 const ESHA: &str = "esha";
@@ -64,7 +64,7 @@ impl Board {
 
     /// Like [`Self::with_examiners`], with another paper of the board.
     async fn with_examiners_and(paper: &str) -> Self {
-        let mut board = Self::with_paper(Mode::Exam, paper).await;
+        let mut board = Self::with_paper(paper).await;
         board.add_examiner(ESHA, &[1]).await;
         board.add_examiner(FARID, &[]).await;
         board

@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use super::board::{Board, Mode, PAPER, RIGHT};
+use super::board::{Board, PAPER, RIGHT};
 
 /// Publishes, and returns what the preview and the verifier list.
 async fn published(board: &Board) -> [String; 2] {
@@ -21,7 +21,7 @@ async fn published(board: &Board) -> [String; 2] {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn late_logs_show_and_sign_whom_they_reach_outside_their_district_and_what_was_renamed() {
-    let board = Board::over(Mode::Exam, PAPER, &[1, 2, 101]).await;
+    let board = Board::over(PAPER, &[1, 2, 101]).await;
     let mut late = Vec::new();
     for candidate in [1, 2, 101, 999] {
         late.push(
@@ -79,7 +79,7 @@ async fn late_logs_show_and_sign_whom_they_reach_outside_their_district_and_what
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_resits_closing_shows_what_one_officer_changed_before_the_resit_began() {
-    let board = Board::over(Mode::Exam, PAPER, &[1, 2, 101]).await;
+    let board = Board::over(PAPER, &[1, 2, 101]).await;
     board.close().await;
     board.send("setter", "papers?title=Resit", PAPER).await.unwrap();
     let resit = json!({ "paper": "2v1", "opens": Board::now(), "closes": Board::now() + 7_200_000, "candidates": [1, 2, 101], "reason": "Power cut" });

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use ops_api::operations::specs;
 use serde_json::{Value, json};
 
-use super::board::{Board, Mode, PAPER, refused};
+use super::board::{Board, PAPER, refused};
 
 const DOCUMENT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/reference/ops.openapi.json");
 
@@ -32,7 +32,7 @@ fn instants(document: &Value, schema: &Value, pointer: &str) -> BTreeSet<String>
 
 fn body(operation: &str, at: i64) -> Value {
     match operation {
-        "PlanSitting" | "PreviewSitting" => Board::plan_body(Mode::Exam, "1v1", "real", 60..120),
+        "PlanSitting" | "PreviewSitting" => Board::plan_body("1v1", "real", 60..120),
         "ReplanSitting" => json!({ "opens": at, "closes": at }),
         "PlanResit" | "PreviewResit" => json!({ "paper": "1v1", "opens": at, "closes": at, "reason": "x" }),
         "ChangeSitting" | "PreviewChange" => json!({ "change": { "kind": "move", "opens": at } }),
@@ -49,7 +49,7 @@ fn body(operation: &str, at: i64) -> Value {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn no_operation_takes_an_instant_in_another_unit() {
     let document: Value = serde_json::from_slice(&std::fs::read(DOCUMENT).unwrap()).unwrap();
-    let (board, now, mut tried) = (Board::with_paper(Mode::Exam, PAPER).await, Board::now(), 0);
+    let (board, now, mut tried) = (Board::with_paper(PAPER).await, Board::now(), 0);
     // A receipt's time is only compared with what its node signed.
     for spec in specs().into_iter().filter(|spec| spec.name != "CheckReceipt") {
         let schema = &document["paths"][spec.path][spec.method.as_str().to_lowercase()]["requestBody"]["content"]

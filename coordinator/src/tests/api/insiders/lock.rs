@@ -7,11 +7,11 @@ use protocol::{
 };
 use serde_json::json;
 
-use super::board::{Board, Mode, PAPER, refused};
+use super::board::{Board, PAPER, refused};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_exams_lock_reaches_the_nodes_and_each_district_gets_only_its_own_files() {
-    let board = Board::running(Mode::Exam, PAPER, &[1, 101]).await;
+    let board = Board::running(PAPER, &[1, 101]).await;
     board
         .cluster
         .until(|state| state.has_site_keys().then_some(()))

@@ -15,7 +15,7 @@ use protocol::{
 use serde_json::{Value, json};
 
 use super::{
-    board::{Board, Mode, PAPER, RIGHT, WRONG, refused},
+    board::{Board, PAPER, RIGHT, WRONG, refused},
     hall::answered,
 };
 
@@ -24,7 +24,7 @@ const NEW: usize = 2;
 
 /// Returns the board, the frame that only the old disk has, and the receipt from the new exam server.
 async fn after_a_restore() -> (Board, Frame, Value) {
-    let mut board = Board::over(Mode::Exam, PAPER, &[1]).await;
+    let mut board = Board::over(PAPER, &[1]).await;
     board.begin(0, 1, 1, WRONG).await;
     let change = answered(1, 4, Response::Choice(OptionId(RIGHT[0])), false);
     let lost = board.frame(0, (1, 1), vec![change]).await;
@@ -156,7 +156,6 @@ async fn officers_decide(board: &Board, receipt: &Value) {
             "awaits-approval",
         );
         board.approve().await;
-        board.score("asha", 1).await.unwrap();
         assert_eq!(board.totals().await, [total]);
         assert_eq!(check(board, receipt).await, checked);
     }

@@ -22,7 +22,7 @@ use protocol::{
 };
 use serde_json::{Value, json};
 
-use super::board::{Board, Mode, RIGHT, Reply, WRONG};
+use super::board::{Board, RIGHT, Reply, WRONG};
 
 const FIRST: &str = "exams/tet/objections/1";
 const HOUR: i64 = 3_600_000;
@@ -56,7 +56,7 @@ fn column(rows: &Value, name: &str) -> Value {
 impl Board {
     /// Candidate 1 answered rightly and 2 wrongly. The provisional key is live, and takes objections.
     async fn with_provisional_key(paper: &str) -> Self {
-        let board = Self::running(Mode::Exam, paper, &[1, 2]).await;
+        let board = Self::running(paper, &[1, 2]).await;
         board.sit(1, 1, RIGHT).await;
         board.sit(1, 2, WRONG).await;
         board.close().await;

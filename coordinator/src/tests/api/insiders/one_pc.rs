@@ -7,7 +7,7 @@ use results::verify::{self, Evidence};
 use serde_json::{Value, json};
 use totp_rs::Totp;
 
-use super::board::{Board, ESSAY, Mode, PAPER, RIGHT, refused};
+use super::board::{Board, ESSAY, PAPER, RIGHT, refused};
 use crate::{data_dir::founding_file, harness::Cluster};
 
 const PASSWORD: &str = "four unrelated words here";
@@ -16,7 +16,7 @@ impl Board {
     /// Asha has made her account by the link. The console is at the returned address.
     async fn alone() -> (Self, String) {
         let (board, console) = Self::alone_with(PAPER).await;
-        board.enrol(&[1], "real").await;
+        board.enrol(&[1]).await;
         board.plan("asha", "1v1", "real", -1..120).await.unwrap();
         (board, console)
     }
@@ -31,7 +31,7 @@ impl Board {
             settings.console.address = console.to_string();
             founding_file::mark_one_pc(&settings.cluster_key_file.with_file_name("data")).unwrap();
         });
-        let mut board = Self::without_accounts(cluster.await, Mode::Exam).await;
+        let mut board = Self::without_accounts(cluster.await).await;
         let link = board.get("ops", "one-pc/first-link").await.unwrap();
         let (_, code) = link["path"].as_str().unwrap().split_once('=').unwrap();
         let make = async |code, name| {
@@ -121,7 +121,10 @@ async fn one_officer_runs_an_exam_alone_and_the_publication_says_so() {
         true
     );
     board.sit(1, 1, RIGHT).await;
-    refused(board.score("asha", 1).await, "sealed until you have closed");
+    refused(
+        board.get("asha", "sittings/1/analysis").await,
+        "sealed until you have closed",
+    );
     board.post("asha", "exams/tet/closing", json!({})).await.unwrap();
     board.signed().await;
     board
@@ -309,8 +312,8 @@ async fn a_board_needs_two_marks_and_is_told_how_to_settle_a_difference_without_
         .local_addr()
         .unwrap();
     let cluster = Cluster::start_with(&[], |settings| settings.console.address = console.to_string());
-    let board = Board::on(cluster.await, Mode::Exam, ESSAY).await;
-    board.enrol(&[1], "real").await;
+    let board = Board::on(cluster.await, ESSAY).await;
+    board.enrol(&[1]).await;
     board.plan("asha", "1v1", "real", -1..120).await.unwrap();
     board.release("1v1").await;
     board.write_essay(1).await;

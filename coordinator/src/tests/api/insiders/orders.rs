@@ -9,13 +9,13 @@ use state::{
 };
 
 use super::{
-    board::{Board, Mode, PAPER, RIGHT, WRONG, refused, tet},
+    board::{Board, PAPER, RIGHT, WRONG, refused, tet},
     cases::{entry, listed, report},
 };
 
 /// A closed exam of three, with a report of unfair means about candidate 2.
 async fn reported() -> Board {
-    let board = Board::over(Mode::Exam, PAPER, &[1, 2, 3]).await;
+    let board = Board::over(PAPER, &[1, 2, 3]).await;
     for candidate in [1, 2, 3] {
         board.sit(1, candidate, RIGHT).await;
     }
@@ -133,7 +133,7 @@ fn adjustment(effect: &Value) -> Value {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn orders_before_the_closing_tell_nothing_of_the_key_and_count_afterwards() {
-    let board = Board::over(Mode::Exam, PAPER, &[1, 2, 3, 4, 5]).await;
+    let board = Board::over(PAPER, &[1, 2, 3, 4, 5]).await;
     let award = adjustment(&json!({ "award": { "candidates": { "1": "1", "2": "1" } } }));
     let previews = async || {
         let withhold = json!({ "kind": "withhold", "candidates": [1, 2], "reason": "Documents" });
@@ -204,7 +204,7 @@ async fn orders_before_the_closing_tell_nothing_of_the_key_and_count_afterwards(
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_award_takes_two_officers_counts_once_and_can_be_revoked() {
-    let board = Board::over(Mode::Exam, PAPER, &[1, 2, 3]).await;
+    let board = Board::over(PAPER, &[1, 2, 3]).await;
     board.sit(1, 1, WRONG).await;
     board.sit(1, 2, RIGHT).await;
     board.close().await;

@@ -5,7 +5,7 @@ use std::fmt::Write;
 use protocol::{exam::ExamId, ids::CandidateId};
 use serde_json::{Value, json};
 
-use super::board::{Board, Mode, PAPER, Reply, refused};
+use super::board::{Board, PAPER, Reply, refused};
 
 const BORN: &str = "1988-05-06";
 
@@ -36,7 +36,7 @@ async fn signed(board: &Board, exam: &str) {
 
 /// Asha (1) and Usha (2) are in the closed exams `tet` and `two`. The open exam `next` has Usha, and Asha under the number 9.
 async fn three_exams() -> Board {
-    let board = Board::with_paper(Mode::Exam, PAPER).await;
+    let board = Board::with_paper(PAPER).await;
     board
         .send("setter", "papers?title=Two", "key,stem,a,b\nA,Which?,x,y\n")
         .await
@@ -50,7 +50,7 @@ async fn three_exams() -> Board {
     let usha = entry(2, "Usha More", "Mira");
     for (exam, paper, minutes) in [("tet", "1v1", -600..-540), ("two", "2v1", -300..-240)] {
         register(&board, exam, &[entry(1, "Asha Patil", "Lata"), usha.clone()]).await;
-        let mut plan = Board::plan_body(Mode::Exam, paper, "real", minutes);
+        let mut plan = Board::plan_body(paper, "real", minutes);
         plan["exam"] = exam.into();
         board.post("asha", "sittings", plan).await.unwrap();
         board.release(paper).await;
@@ -182,7 +182,7 @@ async fn import(board: &Board, file: &str) -> Reply {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_councils_list_takes_one_request_warns_of_matches_and_refuses_nobody() {
-    let board = Board::with_paper(Mode::Exam, PAPER).await;
+    let board = Board::with_paper(PAPER).await;
     let mut file = format!(
         "application,name,date_of_birth,until\nA1,,,\n,Patil Asha,{BORN},2098-01-01\n,Usha More,{BORN},2020-01-01\n"
     );
@@ -242,7 +242,7 @@ async fn a_councils_list_takes_one_request_warns_of_matches_and_refuses_nobody()
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_debarment_is_in_its_own_persons_export_until_it_is_lifted() {
-    let board = Board::with_paper(Mode::Exam, PAPER).await;
+    let board = Board::with_paper(PAPER).await;
     register(
         &board,
         "tet",
@@ -295,9 +295,9 @@ async fn a_debarment_is_in_its_own_persons_export_until_it_is_lifted() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_debarment_that_has_ended_still_counts_for_an_exam_on_its_last_day() {
     use state::debarments::{Caption, DebarmentCommand};
-    let board = Board::with_paper(Mode::Exam, PAPER).await;
+    let board = Board::with_paper(PAPER).await;
     register(&board, "tet", &[entry(1, "Asha Patil", "")]).await;
-    let plan = Board::plan_body(Mode::Exam, "1v1", "real", -3000..-2940);
+    let plan = Board::plan_body("1v1", "real", -3000..-2940);
     let opens = protocol::time::Instant(plan["opens"].as_i64().unwrap());
     let ended = exams::Debarment {
         number: Some(CandidateId(1)),
@@ -347,7 +347,7 @@ async fn a_debarment_that_has_ended_still_counts_for_an_exam_on_its_last_day() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn two_applications_of_one_person_are_named_until_one_is_corrected_or_removed() {
-    let board = Board::with_paper(Mode::Exam, PAPER).await;
+    let board = Board::with_paper(PAPER).await;
     register(
         &board,
         "tet",
@@ -386,7 +386,7 @@ async fn two_applications_of_one_person_are_named_until_one_is_corrected_or_remo
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_row_of_an_order_that_names_two_people_is_doubted() {
-    let board = Board::with_paper(Mode::Exam, PAPER).await;
+    let board = Board::with_paper(PAPER).await;
     board
         .post("asha", "exams", json!({ "name": "next", "title": "Next" }))
         .await
@@ -418,7 +418,7 @@ async fn a_row_of_an_order_that_names_two_people_is_doubted() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_middle_name_hides_no_debarred_person_and_a_name_alone_is_warned_of() {
-    let board = Board::with_paper(Mode::Exam, PAPER).await;
+    let board = Board::with_paper(PAPER).await;
     let file = format!("name,date_of_birth\nMary Patil,{BORN}\nVijay Ramrao Pawar,{BORN}\nAnil Rao,\n");
     let asked = import(&board, &file).await.unwrap();
     let warnings = request(&board, &asked).await["debarment"]["warnings"].to_string();

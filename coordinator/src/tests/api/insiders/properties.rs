@@ -9,7 +9,7 @@ use rand::{RngExt as _, SeedableRng as _, rngs::StdRng, seq::IndexedRandom as _}
 use serde_json::json;
 
 use super::{
-    board::{ACCOUNTS, Board, Mode, PAPER, RIGHT, Reply, WRONG, tet},
+    board::{ACCOUNTS, Board, PAPER, RIGHT, Reply, WRONG, tet},
     hall::answered,
 };
 
@@ -52,9 +52,7 @@ fn bodies(spec: Spec) -> Option<Vec<String>> {
         "ImportMarks" | "WithdrawMarks" => {
             return files(&["sitting,item,script,marks\n1,1,0000000000000001,1\n"]);
         }
-        "ScoreSitting" => vec![json!({}), json!({ "count_late": true })],
         "DecideReview" => vec![json!({ "candidate": 1, "item": 1, "marks": "1", "reason": "x" })],
-        "CorrectResultNames" => vec![json!({ "candidates": [{ "candidate": 1, "name": "Other" }] })],
         "ChangeTolerance" => vec![json!({ "item": 1, "tolerance": "1" })],
         "CorrectRegistration" => vec![
             json!({ "patch": { "name": "Other" } }),
@@ -63,9 +61,7 @@ fn bodies(spec: Spec) -> Option<Vec<String>> {
         "ImportRegistrations" | "CheckRegistrations" => {
             vec![json!({ "entries": [{ "number": 1, "patch": { "medium": "mr" } }] })]
         }
-        "PlanSitting" | "PreviewSitting" => [Mode::Batch, Mode::Exam]
-            .map(|mode| Board::plan_body(mode, "1v1", "nobody", -900..-800))
-            .into(),
+        "PlanSitting" | "PreviewSitting" => vec![Board::plan_body("1v1", "nobody", -900..-800)],
         "CompareRegistrations" => vec![json!([{ "number": 1, "name": "Other" }])],
         "RegisterNames" => vec![json!([{ "name": "Other", "preferences": [1] }])],
         "PlanResit" | "PreviewResit" => vec![resit],
@@ -117,7 +113,7 @@ fn requests_with(who: &str, bodies: impl Fn(Spec) -> Option<Vec<String>>) -> Vec
             ("{exam}", "tet"),
             ("{district}", "mumbai"),
             ("{file}", "sheets"),
-            ("{table}", "responses"),
+            ("{table}", "events"),
         ];
         let path = values.iter().fold(spec.path.to_owned(), |path, (name, value)| {
             path.replace(name, value)
@@ -203,65 +199,49 @@ async fn differing(twins: &[Board; 2], callers: &[&str]) -> Vec<String> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn papers_that_differ_only_in_their_keys_get_the_same_replies_until_those_open() {
     let other_key = PAPER.replace("\nC,", "\nB,").replace("\nA,", "\nD,");
-    for mode in [Mode::Batch, Mode::Exam] {
-        // The second officer stays out, so nothing is approved. Outside an exam, the operators' token may see a released paper's verdicts.
-        let mut callers: Vec<_> = ACCOUNTS
-            .iter()
-            .map(|(name, _)| *name)
-            .filter(|name| !["bala", "nitin"].contains(name))
-            .collect();
-        callers.push("ops");
-        let sealed = [
-            Board::with_paper(mode, PAPER).await,
-            Board::with_paper(mode, &other_key).await,
-        ];
-        for board in &sealed {
-            board.enrol(&[1, 2], "real").await;
-            board.plan("asha", "1v1", "real", -300..-240).await.unwrap();
-        }
-        assert_eq!(
-            differing(&sealed, &callers).await,
-            [""; 0],
-            "{mode:?}, before the release"
-        );
+    // The second officer stays out, so nothing is approved.
+    let accounts = ACCOUNTS.iter().map(|(name, _)| *name);
+    let callers: Vec<_> = accounts
+        .filter(|name| !["bala", "nitin"].contains(name))
+        .chain(["ops"])
+        .collect();
+    let sealed = [
+        Board::with_paper(PAPER).await,
+        Board::with_paper(&other_key).await,
+    ];
+    for board in &sealed {
+        board.enrol(&[1, 2]).await;
+        board.plan("asha", "1v1", "real", -300..-240).await.unwrap();
+    }
+    assert_eq!(differing(&sealed, &callers).await, [""; 0], "before the release");
 
-        callers.retain(|name| *name != "ops" || mode == Mode::Exam);
-        let running = [
-            Board::running(mode, PAPER, &[1, 2]).await,
-            Board::running(mode, &other_key, &[1, 2]).await,
-        ];
-        for board in &running {
-            board.sit(1, 1, RIGHT).await;
-            // In an exam it is not enough that all have handed in.
-            match mode {
-                Mode::Batch => drop(board.score("ops", 1).await.unwrap()),
-                Mode::Exam => board.sit(1, 2, WRONG).await,
-            }
-        }
-        assert_eq!(
-            differing(&running, &callers).await,
-            [""; 0],
-            "{mode:?}, on the day"
-        );
-        for board in sealed.into_iter().chain(running) {
-            board.stop().await;
-        }
+    let running = [
+        Board::running(PAPER, &[1, 2]).await,
+        Board::running(&other_key, &[1, 2]).await,
+    ];
+    for board in &running {
+        // It is not enough that all have handed in.
+        board.sit(1, 1, RIGHT).await;
+        board.sit(1, 2, WRONG).await;
+    }
+    assert_eq!(differing(&running, &callers).await, [""; 0], "on the day");
+    for board in sealed.into_iter().chain(running) {
+        board.stop().await;
     }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_same_comparison_notices_a_key_that_is_open() {
     let twins = [
-        Board::running(Mode::Exam, PAPER, &[1]).await,
-        Board::running(Mode::Exam, &PAPER.replace("\nC,", "\nB,"), &[1]).await,
+        Board::running(PAPER, &[1]).await,
+        Board::running(&PAPER.replace("\nC,", "\nB,"), &[1]).await,
     ];
     for board in &twins {
         board.sit(1, 1, RIGHT).await;
-        board.finish().await;
+        board.close().await;
     }
     let found = differing(&twins, &["asha"]).await;
     for name in [
-        "ExportResults",
         "ExportExamResults",
         "ExplainResult",
         "AnalyseItems",
@@ -278,23 +258,14 @@ async fn the_same_comparison_notices_a_key_that_is_open() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn no_acts_of_one_account_at_the_centre_and_in_a_hall_change_the_sheets_that_count() {
-    let board = Board::over(Mode::Exam, PAPER, &[1, 2, 3]).await;
+    let board = Board::over(PAPER, &[1, 2, 3]).await;
     board.sit(1, 1, WRONG).await;
     board.begin(0, 1, 2, WRONG).await;
-    board.finish().await;
+    board.close().await;
     let outcome = async || {
-        board.score("bala", 1).await.unwrap();
-        let rows = board.get("bala", "sittings/1/results").await.unwrap();
-        let results: Vec<_> = rows
-            .as_array()
-            .unwrap()
-            .iter()
-            .map(|row| (row["name"].clone(), row["total"].clone()))
-            .collect();
         (
             board.sheets(),
             board.read(|state| state.sheets_root(tet())),
-            results,
             board.text("exams/tet/results").await,
             board.text("exams/tet/publications").await,
         )

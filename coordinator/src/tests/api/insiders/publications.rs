@@ -12,7 +12,7 @@ use results::{
 };
 use serde_json::{Value, json};
 
-use super::board::{Board, ESSAY, Mode, PAPER, RIGHT, WRONG, refused};
+use super::board::{Board, ESSAY, PAPER, RIGHT, WRONG, refused};
 
 const TWO_RIGHT: [u8; 3] = [3, 1, 1];
 
@@ -113,7 +113,7 @@ impl Board {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn each_registration_has_one_status_and_each_publication_continues_the_last() {
-    let board = Board::over(Mode::Exam, PAPER, &[1, 2, 3, 4, 5, 101]).await;
+    let board = Board::over(PAPER, &[1, 2, 3, 4, 5, 101]).await;
     for (id, given) in [(1, TWO_RIGHT), (2, RIGHT), (3, WRONG), (4, RIGHT)] {
         board.sit(1, id, given).await;
     }
@@ -225,7 +225,7 @@ async fn after_the_interim_result(board: &Board) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_second_officer_approves_only_the_root_that_the_exam_still_gives() {
-    let board = Board::scored(Mode::Exam, &[(1, RIGHT), (2, WRONG)]).await;
+    let board = Board::closed(&[(1, RIGHT), (2, WRONG)]).await;
     let publish = async |who| {
         board
             .post(who, "exams/tet/publications", json!({ "stage": "final" }))
@@ -273,7 +273,7 @@ async fn the_second_officer_approves_only_the_root_that_the_exam_still_gives() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_essay_blocks_the_result_until_it_is_marked_and_a_later_mark_is_listed() {
-    let board = Board::over(Mode::Exam, ESSAY, &[1]).await;
+    let board = Board::over(ESSAY, &[1]).await;
     board.write_essay(1).await;
     board.close().await;
     board.mark("meena", "meena", 4).await.unwrap();
@@ -318,7 +318,7 @@ async fn an_essay_blocks_the_result_until_it_is_marked_and_a_later_mark_is_liste
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn two_devices_block_the_result_until_officers_have_decided() {
-    let board = Board::over(Mode::Exam, PAPER, &[1]).await;
+    let board = Board::over(PAPER, &[1]).await;
     board.begin(0, 1, 1, WRONG).await;
     let other = Event::Answered {
         item: ItemNo(1),

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 
 use super::{
     banks::{numbers, request},
-    board::{Board, Mode, refused},
+    board::{Board, refused},
 };
 
 /// Questions with the options p, q and r, of which p is right. Each has a tag of its own.
@@ -59,7 +59,7 @@ impl Board {
         self.post("asha", "exams", json!({ "name": exam, "title": exam }))
             .await
             .unwrap();
-        let mut plan = Self::plan_body(Mode::Exam, paper, exam, -300..-240);
+        let mut plan = Self::plan_body(paper, exam, -300..-240);
         plan["exam"] = exam.into();
         self.post("asha", "sittings", plan).await.unwrap();
         self.release(paper).await;
@@ -106,7 +106,7 @@ impl Board {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_question_that_was_sat_is_not_drawn_again_from_a_file_that_was_sealed_again() {
-    let board = Board::with_paper(Mode::Exam, &file(1..=5)).await;
+    let board = Board::with_paper(&file(1..=5)).await;
     board.draw(any("1v1", 1, 5)).await;
     board.seal_file("", &file([6])).await;
     // Their exam stays open, so neither key is public.
@@ -138,7 +138,7 @@ async fn a_question_that_was_sat_is_not_drawn_again_from_a_file_that_was_sealed_
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn corrections_of_drawn_uploaded_and_source_papers_follow_their_questions() {
-    let board = Board::with_paper(Mode::Exam, &file(1..=7)).await;
+    let board = Board::with_paper(&file(1..=7)).await;
     board.draw(exactly("1v1", &[1, 2])).await;
     board.make_public("drawn", "2v1").await;
     board.seal_file("", &file([3, 4])).await;
@@ -169,7 +169,7 @@ async fn corrections_of_drawn_uploaded_and_source_papers_follow_their_questions(
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_question_is_disputed_while_its_corrections_conflict() {
-    let board = Board::with_paper(Mode::Exam, &file(1..=2)).await;
+    let board = Board::with_paper(&file(1..=2)).await;
     board.seal_file("", &file(1..=2)).await;
     board.seal_file("", &retyped(1..=2)).await;
     board.make_public("one", "2v1").await;
@@ -190,7 +190,7 @@ async fn a_question_is_disputed_while_its_corrections_conflict() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn all_papers_of_a_draw_are_warned_of_once_another_exam_has_made_their_bank_public() {
-    let board = Board::with_paper(Mode::Exam, &file(1..=12)).await;
+    let board = Board::with_paper(&file(1..=12)).await;
     board.seal_file("", &file([1])).await;
     board.make_public("before", "2v1").await;
     board.draw(any("1v1", 3, 3)).await;
@@ -225,7 +225,7 @@ async fn all_papers_of_a_draw_are_warned_of_once_another_exam_has_made_their_ban
 async fn a_sections_minimum_is_kept_where_it_fits_and_both_officers_read_where_it_is_not() {
     let file = "section,minimum,key,stem,a,b\nMaths,1,A,Who #1#?,p,q\nMaths,1,A,Who #2#?,p,q\n\
         Art,2,A,Who #3#?,p,q\nArt,2,A,Who #4#?,p,q\nArt,2,A,Who #5#?,p,q\n";
-    let board = Board::with_paper(Mode::Exam, file).await;
+    let board = Board::with_paper(file).await;
     let row = |name: &str| json!({ "section": name, "tags": [format!("section:{name}")], "questions": 2 });
     let body = request(&["1v1"], 1, &json!([row("Maths"), row("Art")]));
     let asked = board.post("asha", "draws", body).await.unwrap();

@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use super::{
     banks,
-    board::{Board, Mode, PAPER, RIGHT, refused},
+    board::{Board, PAPER, RIGHT, refused},
 };
 
 const MINUTE: i64 = 60_000;
@@ -31,7 +31,7 @@ fn column(preview: &Value, name: &str) -> Value {
 
 /// Shift 3 has the paper `1v1` in four days.
 async fn with_late_shift() -> Board {
-    let board = Board::with_paper(Mode::Exam, PAPER).await;
+    let board = Board::with_paper(PAPER).await;
     board
         .plan("asha", "1v1", "Shift 3", 4 * DAY..4 * DAY + 60)
         .await
@@ -96,8 +96,8 @@ async fn an_empty_early_sitting_hides_the_last_shift_from_no_preview() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn sittings_that_change_after_the_request_are_named_even_while_the_second_officer_reads() {
-    let board = Board::with_paper(Mode::Exam, PAPER).await;
-    board.enrol(&[1, 2, 100], "").await;
+    let board = Board::with_paper(PAPER).await;
+    board.enrol(&[1, 2, 100]).await;
     board.plan("asha", "1v1", "Morning", 60..100).await.unwrap();
     let asked = board
         .post("asha", "exams/tet/releases", json!({ "minutes_before": 10 }))
@@ -133,12 +133,12 @@ async fn sittings_that_change_after_the_request_are_named_even_while_the_second_
 async fn a_release_names_reserves_cancelled_sittings_and_other_versions() {
     let board = with_late_shift().await;
     board.send("setter", "papers?title=Spare", PAPER).await.unwrap();
-    let practice = Board::plan_body(Mode::Batch, "2v1", "Practice", 30..90);
+    let practice = Board::plan_body("2v1", "Practice", 30..90);
     board.post("asha", "sittings", practice).await.unwrap();
     let cancel = json!({ "change": { "kind": "cancel" }, "reason": "A slip" });
     board.post("asha", "sittings/2/changes", cancel).await.unwrap();
     board.approve().await;
-    let mut plan = Board::plan_body(Mode::Exam, "1v1", "Shift 2", 2 * DAY + 60..2 * DAY + 120);
+    let mut plan = Board::plan_body("1v1", "Shift 2", 2 * DAY + 60..2 * DAY + 120);
     plan["reserve"] = "2v1".into();
     board.post("asha", "sittings", plan).await.unwrap();
     let preview = async |paper: &str| {
@@ -148,7 +148,6 @@ async fn a_release_names_reserves_cancelled_sittings_and_other_versions() {
     let shown = preview("2v1").await;
     assert_eq!(column(&shown, "status"), json!(["cancelled", "reserve"]));
     says(&shown["warnings"], "2 days before Shift 2");
-    says(&shown["warnings"], "not of one exam");
 
     board
         .send("setter", "papers?title=TET&version_of=1", PAPER)
@@ -163,7 +162,7 @@ async fn a_release_names_reserves_cancelled_sittings_and_other_versions() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_uploaded_paper_beside_a_drawn_one_is_named_at_the_release_of_either() {
-    let board = Board::with_paper(Mode::Exam, PAPER).await;
+    let board = Board::with_paper(PAPER).await;
     board
         .draw(banks::request(
             &["1v1"],
@@ -191,7 +190,7 @@ async fn an_uploaded_paper_beside_a_drawn_one_is_named_at_the_release_of_either(
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_release_names_a_draw_from_other_sources_and_a_correction_that_came_after_the_draw() {
-    let board = Board::with_paper(Mode::Exam, PAPER).await;
+    let board = Board::with_paper(PAPER).await;
     let own = PAPER.replace("SECRET", "Own");
     board.send("asha", "papers?title=Own", &own).await.unwrap();
     for (source, title, opens) in [("1v1", "Shift 1", 30), ("2v1", "Shift 2", 200)] {
@@ -256,7 +255,7 @@ async fn no_sitting_comes_long_after_an_approved_release_unless_a_second_officer
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_closing_does_not_say_that_cancelled_or_annulled_answers_count() {
-    let board = Board::running(Mode::Exam, PAPER, &[1, 2, 100]).await;
+    let board = Board::running(PAPER, &[1, 2, 100]).await;
     for (node, id) in [(0, 1), (0, 2), (1, 100)] {
         board.begin(node, 1, id, RIGHT).await;
     }

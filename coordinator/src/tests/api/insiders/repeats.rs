@@ -3,7 +3,7 @@
 use results::publication::names;
 use serde_json::{Value, json};
 
-use super::board::{Board, Mode, PAPER, RIGHT, refused};
+use super::board::{Board, PAPER, RIGHT, refused};
 
 /// Two questions of [`PAPER`], typed again in another order, and a new one.
 const RETYPED: &str = "key,stem,a,b,c,d\nB,Secret river,Tapi,Godavari,Krishna,Bhima\n\
@@ -16,8 +16,8 @@ fn says(reply: &Value, words: &str) {
 
 /// Exam `tet` is closed on paper 1v1, with the unused reserve 2v1. Exam `next` has no sitting yet.
 async fn after_the_closing() -> Board {
-    let board = Board::with_paper(Mode::Exam, PAPER).await;
-    board.enrol(&[1], "real").await;
+    let board = Board::with_paper(PAPER).await;
+    board.enrol(&[1]).await;
     board
         .send(
             "setter",
@@ -26,12 +26,12 @@ async fn after_the_closing() -> Board {
         )
         .await
         .unwrap();
-    let mut plan = Board::plan_body(Mode::Exam, "1v1", "real", -600..-540);
+    let mut plan = Board::plan_body("1v1", "real", -600..-540);
     plan["reserve"] = "2v1".into();
     board.post("asha", "sittings", plan).await.unwrap();
     board.release("1v1").await;
     board.sit(1, 1, RIGHT).await;
-    board.finish().await;
+    board.close().await;
     board
         .post(
             "asha",
@@ -50,9 +50,7 @@ async fn after_the_closing() -> Board {
 
 /// A sitting of exam `next` that is over, so that it can be closed at once.
 fn plan(paper: &str) -> Value {
-    let mut plan = Board::plan_body(Mode::Exam, paper, "Later", -300..-240);
-    plan["exam"] = "next".into();
-    plan
+    Board::plan_body_in("next", paper, "Later", -300..-240)
 }
 
 async fn read_by_the_second(board: &Board, asked: &Value) -> Value {
@@ -107,11 +105,9 @@ async fn questions_that_are_imported_again_are_warned_of_at_the_plan_the_release
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn neither_a_later_version_nor_a_sitting_by_batch_locks_a_closed_exam() {
+async fn a_later_version_does_not_lock_a_closed_exam() {
     let board = after_the_closing().await;
     let results = board.text("exams/tet/results").await;
-    let practice = Board::plan_body(Mode::Batch, "1v1", "practice", 600..700);
-    board.post("asha", "sittings", practice).await.unwrap();
     board
         .send(
             "setter",
@@ -137,7 +133,6 @@ async fn neither_a_later_version_nor_a_sitting_by_batch_locks_a_closed_exam() {
     assert_eq!(preview["sittings"][0]["sitting"], 1, "{preview}");
     board.send("asha", "papers/1v1/key", correction).await.unwrap();
     board.approve().await;
-    board.score("asha", 1).await.unwrap();
     assert_eq!(board.totals().await, ["2"]);
     let order = json!({ "kind": "disqualify", "candidates": [1], "reason": "Impersonation" });
     board.post("asha", "exams/tet/orders", order).await.unwrap();
@@ -150,6 +145,8 @@ async fn neither_a_later_version_nor_a_sitting_by_batch_locks_a_closed_exam() {
 async fn an_unused_reserve_that_a_later_exam_opens_stays_out_of_the_earlier_exams_publication() {
     let board = after_the_closing().await;
     board.post("asha", "sittings", plan("2v1")).await.unwrap();
+    let preview = board.post("asha", "papers/2v1/release/preview", json!({})).await;
+    says(&preview.unwrap()["warnings"], "not of one exam");
     board.release("2v1").await;
     board.post("asha", "exams/next/closing", json!({})).await.unwrap();
     board.approve().await;
@@ -172,12 +169,11 @@ async fn an_unused_reserve_that_a_later_exam_opens_stays_out_of_the_earlier_exam
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn one_officer_cannot_test_guessed_questions_against_a_sealed_paper() {
-    let board = Board::with_paper(Mode::Exam, PAPER).await;
+    let board = Board::with_paper(PAPER).await;
     board.send("asha", "papers?title=Guess", PAPER).await.unwrap();
-    let past = Board::plan_body(Mode::Batch, "2v1", "nobody", -300..-240);
+    board.create_exam("guess", "Guess").await;
+    let past = Board::plan_body_in("guess", "2v1", "nobody", -300..-240);
     board.post("asha", "sittings", past).await.unwrap();
-    board.score("asha", 1).await.unwrap();
-    assert!(board.read(|state| state.current_scores(protocol::ids::SittingId(1)).is_some()));
     let repeats = async || board.get("asha", "papers/1v1/repeats").await.unwrap();
     assert!(repeats().await.get("repeated").is_none());
     // Once two officers have released that paper, its questions count as known.

@@ -15,7 +15,7 @@ use state::{
 };
 
 use super::{
-    board::{Board, Mode, refused},
+    board::{Board, refused},
     hall::{answered, submitted},
 };
 
@@ -52,8 +52,8 @@ fn answers(id: u32) -> Vec<Event> {
 async fn sat() -> Board {
     let mut paper = String::from("key,stem,a,b,c,d\n");
     (1..=QUESTIONS).for_each(|item| writeln!(paper, "A,Question {item}?,w,x,y,z").unwrap());
-    let board = Board::with_paper(Mode::Exam, &paper).await;
-    board.enrol(&PEOPLE.collect::<Vec<_>>(), "real").await;
+    let board = Board::with_paper(&paper).await;
+    board.enrol(&PEOPLE.collect::<Vec<_>>()).await;
     let scribe = json!({ "exam": "tet", "patch": { "needs": ["scribe"] } });
     let path = format!("candidates/{}/registrations", FAST[1]);
     board.post("asha", &path, scribe).await.unwrap();

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use serde_json::{Value, json};
 
 use super::{
-    board::{Board, Mode, PAPER, RIGHT, WRONG, refused},
+    board::{Board, PAPER, RIGHT, WRONG, refused},
     clock::SkippingClock,
 };
 use crate::harness::Cluster;
@@ -17,7 +17,7 @@ const MINUTE: i64 = 60_000;
 
 /// Eight candidates are drawn into a morning in an hour and an evening in three. Returns those of each.
 async fn drawn(clock: Arc<SkippingClock>) -> (Board, [Vec<u32>; 2]) {
-    let board = Board::on(Cluster::start_on(clock, &[], |_| ()).await, Mode::Exam, PAPER).await;
+    let board = Board::on(Cluster::start_on(clock, &[], |_| ()).await, PAPER).await;
     board
         .send("setter", "papers?title=Evening", EVENING)
         .await
@@ -26,7 +26,7 @@ async fn drawn(clock: Arc<SkippingClock>) -> (Board, [Vec<u32>; 2]) {
     let venues = ["Another", "Hired"]
         .map(|name| json!({ "district": 1, "name": name, "address": "", "halls": halls }));
     board.post("asha", "venues", json!(venues)).await.unwrap();
-    board.enrol(&[1, 2, 3, 4, 5, 6, 7, 8], "").await;
+    board.enrol(&[1, 2, 3, 4, 5, 6, 7, 8]).await;
     board.plan("asha", "1v1", "Morning", 60..100).await.unwrap();
     board.plan("asha", "2v1", "Evening", 180..220).await.unwrap();
     let draw = json!({ "exams": ["tet"], "seed": 7, "spare_percent": 0, "venues": ["hired"] });
@@ -49,7 +49,7 @@ async fn agree(board: &Board, what: &str, body: Value) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn later_draws_keep_to_the_exams_own_venues() {
     let (board, _) = drawn(Arc::default()).await;
-    board.enrol(&[9], "").await;
+    board.enrol(&[9]).await;
     for (venues, seated) in [(json!([]), 0), (json!(["all"]), 1)] {
         let draw = json!({ "exams": ["tet"], "seed": 7, "spare_percent": 0, "venues": venues });
         assert_eq!(

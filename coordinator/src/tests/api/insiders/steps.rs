@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use super::board::{Board, ESSAY, Mode, PAPER, refused, tet};
+use super::board::{Board, ESSAY, PAPER, refused, tet};
 
 const WITH_ELECTIVES: &str = "section,elective,key,stem,a,b\nPedagogy,,A,Do children play?,yes,no\n\
     Science,science,A,Is water wet?,yes,no\nSociety,social,A,Is Pune a city?,yes,no\n";
@@ -57,7 +57,7 @@ impl Board {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn applicants_paper_and_venues_come_in_any_order() {
     for order in ["apv", "avp", "vap", "pav", "pva", "vpa"] {
-        let board = Board::with_paper(Mode::Exam, WITH_ELECTIVES).await;
+        let board = Board::with_paper(WITH_ELECTIVES).await;
         let is_paper_first = order.find('p') < order.find('a');
         for step in order.chars() {
             match step {
@@ -99,7 +99,7 @@ async fn applicants_paper_and_venues_come_in_any_order() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_wrong_guess_at_an_elective_is_mended_by_matching_or_by_importing_again() {
     for is_matched in [true, false] {
-        let board = Board::with_paper(Mode::Exam, WITH_ELECTIVES).await;
+        let board = Board::with_paper(WITH_ELECTIVES).await;
         board
             .import_applicants(APPLICANTS, &["--means=Maths & Science=sciences"])
             .await;
@@ -117,7 +117,7 @@ async fn a_wrong_guess_at_an_elective_is_mended_by_matching_or_by_importing_agai
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn only_what_the_paper_lacks_is_replaced_and_only_by_what_it_has() {
-    let board = Board::with_paper(Mode::Exam, PAPER).await;
+    let board = Board::with_paper(PAPER).await;
     let rows = (1..=600).map(|number| format!("A{number},Teacher {number},pune,Urdu,Art"));
     let list = format!(
         "application,name,district,medium,subject\n{}",
@@ -140,7 +140,7 @@ async fn only_what_the_paper_lacks_is_replaced_and_only_by_what_it_has() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn matching_spares_whoever_has_begun_and_ends_when_the_exam_begins() {
-    let board = Board::with_paper(Mode::Exam, ESSAY).await;
+    let board = Board::with_paper(ESSAY).await;
     let list = "application,name,district,medium\nA1,Asha Patil,mumbai,Urdu\nA2,Ravi Kale,mumbai,Urdu\nA3,Sana Shaikh,mumbai,Hindi\n";
     board.import_applicants(list, &[]).await;
     board.plan("asha", "1v1", "Shift 1", -1..90).await.unwrap();
@@ -160,8 +160,8 @@ async fn matching_spares_whoever_has_begun_and_ends_when_the_exam_begins() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_preview_of_a_plan_refuses_a_clash_and_names_the_other_exam() {
-    let board = Board::with_paper(Mode::Exam, PAPER).await;
-    board.enrol(&[1], "").await;
+    let board = Board::with_paper(PAPER).await;
+    board.enrol(&[1]).await;
     board.plan("asha", "1v1", "Shift 1", 30..90).await.unwrap();
     board.send("setter", "papers?title=Next", ESSAY).await.unwrap();
     let exam = json!({ "name": "next", "title": "Next" });
@@ -174,7 +174,7 @@ async fn the_preview_of_a_plan_refuses_a_clash_and_names_the_other_exam() {
         .unwrap();
     for path in ["sittings/preview", "sittings"] {
         let [clashing, later] = [20..80, 200..260].map(|minutes| {
-            let mut plan = Board::plan_body(Mode::Exam, "2v1", "Shift 1", minutes);
+            let mut plan = Board::plan_body("2v1", "Shift 1", minutes);
             plan["exam"] = "next".into();
             plan
         });
@@ -189,9 +189,9 @@ async fn the_preview_of_a_plan_refuses_a_clash_and_names_the_other_exam() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_sitting_gets_new_times_from_one_officer_until_its_paper_is_released() {
-    let board = Board::with_paper(Mode::Exam, PAPER).await;
+    let board = Board::with_paper(PAPER).await;
     assert_eq!(board.possible("exams/tet").await, "import plan lock");
-    board.enrol(&[1], "").await;
+    board.enrol(&[1]).await;
     board.plan("asha", "1v1", "Shift 1", 30..90).await.unwrap();
     let replan = async || {
         board
@@ -213,7 +213,7 @@ async fn a_sitting_gets_new_times_from_one_officer_until_its_paper_is_released()
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn what_is_possible_and_what_comes_next_follow_the_exams_life() {
-    let board = Board::running(Mode::Exam, ESSAY, &[1]).await;
+    let board = Board::running(ESSAY, &[1]).await;
     let running = "import plan draw cards hall-sheets lock";
     assert_eq!(board.possible("exams/tet").await, running);
     assert_eq!(

@@ -16,7 +16,7 @@ use protocol::{
 use serde_json::{Value, json};
 use state::{Command, SubjectCommand, venues::VenueCommand};
 
-use super::board::{Board, Mode, PAPER, RIGHT, WRONG, refused};
+use super::board::{Board, PAPER, RIGHT, WRONG, refused};
 
 /// The places of the venues' logs on the [`Board`].
 const ALPHA: usize = 2;
@@ -39,7 +39,7 @@ async fn seat(board: &Board, id: u32, venue: &str) -> Result<Value, String> {
 
 /// In Mumbai, 1 to 3 sit at Alpha and 4 and 5 at Beta, which have a node each. 6 sits at Gamma, which has none. Pune has a Beta too.
 async fn board(minutes: std::ops::Range<i64>) -> Board {
-    let board = Board::with_paper(Mode::Exam, PAPER).await;
+    let board = Board::with_paper(PAPER).await;
     board
         .cluster
         .until(|state| state.has_site_keys().then_some(()))
@@ -67,7 +67,7 @@ async fn board(minutes: std::ops::Range<i64>) -> Board {
         let log = board.cluster.join_node(&token).await.unwrap().log;
         board.logs.lock().unwrap().push((log, Watermark::default(), 0));
     }
-    board.enrol(&[1, 2, 3, 4, 5, 6], "").await;
+    board.enrol(&[1, 2, 3, 4, 5, 6]).await;
     for (id, venue) in (1..).zip(["Alpha", "Alpha", "Alpha", "Beta", "Beta", "Gamma"]) {
         seat(&board, id, venue).await.unwrap();
     }

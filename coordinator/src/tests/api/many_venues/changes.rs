@@ -59,20 +59,7 @@ async fn codes_and_pages(stage: &Stage, sites: &std::collections::BTreeSet<proto
         change,
         reason: "No line".into(),
     };
-    let add = Act::AddOfficer {
-        name: "Bala".into(),
-        token_hash: protocol::hash::Hash([9; 32]),
-    };
-    centre
-        .propose(
-            "ops",
-            Command::Decide {
-                act: add,
-                officer: None,
-            },
-        )
-        .await
-        .unwrap();
+    stage.cluster.add_officer("Bala").await;
     let acts = [
         Change::StartLate(3600),
         Change::MoreTime(600),

@@ -1,17 +1,16 @@
 //! Mistakes in marking that must not reach a result silently: one file under two names, an older file, and an essay whose
 //! worth changes. The essay of sitting 2 is worth 5.
 
-use std::collections::BTreeMap;
-
 use ops_api::{KeyPreview, MarkedQuestion, MarkingRow, MarksTaken, MarksWithdrawn};
 use protocol::ids::{ItemNo, SittingId};
 use serde::de::DeserializeOwned;
 use state::{Command, MarkerRole, NewMark};
 
-use super::{exported, import, sitting::sat, status, totals};
-use crate::{harness::Cluster, tests::gateway::steps::Linked};
-
-type Row = BTreeMap<String, String>;
+use super::{exported, import, sitting::sat, status};
+use crate::{
+    harness::Cluster,
+    tests::gateway::steps::{Row, table},
+};
 
 /// How the three essays begin, in the order of their candidates.
 const ESSAYS: [&str; 3] = ["The God", "'=", "The Kri"];
@@ -19,16 +18,6 @@ const ESSAYS: [&str; 3] = ["The God", "'=", "The Kri"];
 /// The columns that files had before they named their marker.
 const OLD_COLUMNS: &[&str] = &["sitting", "item", "max", "script", "marks"];
 const COLUMNS: &[&str] = &["sitting", "item", "max", "script", "marks", "marker", "revision"];
-
-async fn sat_exam() -> Cluster {
-    let Linked {
-        cluster,
-        mut node,
-        link,
-    } = Linked::start().await;
-    sat(&cluster, &mut node, &link).await;
-    cluster
-}
 
 /// Exported rows as CSV, with these marks for the three essays.
 fn fill(rows: &[Row], columns: &[&str], marks: [&str; 3]) -> String {
@@ -78,27 +67,15 @@ async fn mark(cluster: &Cluster, marker: &str, marks: [&str; 3]) -> String {
     file
 }
 
-/// A table of the sitting's export.
-async fn table(cluster: &Cluster, name: &str) -> Vec<Row> {
-    let request = cluster
-        .http()
-        .get(cluster.url(&format!("sittings/2/tables/{name}")));
-    let answer = request.bearer_auth(&cluster.context.token).send().await;
-    let bytes = answer
-        .expect("the API answers")
-        .bytes()
-        .await
-        .expect("the table is whole");
-    let mut csv = csv::Reader::from_reader(&bytes[..]);
-    csv.deserialize().map(|row| row.expect("a row")).collect()
-}
-
-/// What the three essays bring in a fresh scoring.
+/// Returns what the three essays bring in the exam's result.
 async fn essay_marks(cluster: &Cluster) -> Vec<String> {
-    totals(cluster).await;
-    let rows = table(cluster, "responses").await.into_iter();
-    let essays = rows.filter(|row| !row["script"].is_empty());
-    essays.map(|row| row["marks"].clone()).collect()
+    let mut marks = Vec::new();
+    for candidate in 27_002..=27_004 {
+        let explained: ops_api::publish::results::Explanation =
+            cluster.get(&format!("exams/essay/results/{candidate}")).await;
+        marks.push(explained.questions[1].marks.to_string());
+    }
+    marks
 }
 
 async fn set_worth(cluster: &Cluster, worth: &str) {
@@ -108,7 +85,7 @@ async fn set_worth(cluster: &Cluster, worth: &str) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn one_file_is_not_two_markers_and_a_wrong_import_can_be_withdrawn() {
-    let cluster = sat_exam().await;
+    let cluster = sat().await.cluster;
     let for_asha = exported(&cluster, "asha", &[]).await;
     let named = cluster.file("named.csv", &fill(&for_asha, COLUMNS, ["4", "1", "2"]));
     assert_eq!(import(&cluster, &named, "A. Sha", &[]).await, 0, "one person");
@@ -134,18 +111,12 @@ async fn one_file_is_not_two_markers_and_a_wrong_import_can_be_withdrawn() {
     let taken = take(&cluster, "ravi", &of_ravi).await.unwrap();
     assert_eq!((taken.taken, taken.warnings.len()), (3, 0));
     assert_eq!(status(&cluster).await, [3, 0, 0, 2, 1, 0]);
-    let history = table(&cluster, "marks?all_columns=true").await;
+    let history = table(&cluster, 2, "marks").await;
     let of_one: Vec<[&str; 2]> = history[..3]
         .iter()
         .map(|row| [&*row["marker"], &*row["withdrawn_reason"]])
         .collect();
     assert_eq!(of_one, [["A. Sha", ""], ["aasha", "a slip"], ["ravi", ""]]);
-    let for_earlier_programs = table(&cluster, "marks").await;
-    assert!(
-        for_earlier_programs
-            .iter()
-            .all(|row| row.len() == 6 && row["marker"] != "aasha")
-    );
 
     // The same slip over marks that are real: only the file's marks go, and the real ones count again.
     assert_eq!(take(&cluster, "ravi", &unnamed).await.unwrap().changed.len(), 1);
@@ -159,7 +130,7 @@ async fn one_file_is_not_two_markers_and_a_wrong_import_can_be_withdrawn() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_older_file_does_not_undo_a_corrected_mark() {
-    let cluster = sat_exam().await;
+    let cluster = sat().await.cluster;
     let first = mark(&cluster, "asha", ["1", "2", "3"]).await;
     mark(&cluster, "asha", ["0", "2", "3"]).await;
     assert!(
@@ -209,7 +180,7 @@ async fn an_older_file_does_not_undo_a_corrected_mark() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn marks_and_tolerance_follow_an_essays_worth() {
-    let cluster = sat_exam().await;
+    let cluster = sat().await.cluster;
     set_worth(&cluster, "10").await;
     assert_eq!(cluster.ctl(&["marks", "tolerance", "2", "2", "2"]).await, 0);
     let of_asha = mark(&cluster, "asha", ["10", "4", "0"]).await;
@@ -247,7 +218,7 @@ async fn marks_and_tolerance_follow_an_essays_worth() {
         column(&exported(&cluster, "ravi", &[]).await, "marks"),
         ["20", "12"]
     );
-    let history = table(&cluster, "marks?all_columns=true").await;
+    let history = table(&cluster, 2, "marks").await;
     let moderated = history.iter().find(|row| row["marker"] == "head").unwrap();
     assert_eq!([&moderated["marks"], &moderated["max"]], ["1", "5"]);
     cluster.stop().await;
@@ -255,7 +226,7 @@ async fn marks_and_tolerance_follow_an_essays_worth() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn marks_and_tolerance_of_earlier_versions_follow_the_worth_too() {
-    let cluster = sat_exam().await;
+    let cluster = sat().await.cluster;
     let (sitting, item, centre) = (SittingId(2), ItemNo(2), cluster.running.centre());
     let rows = exported(&cluster, "asha", &[]).await;
     for (marker, marks) in [("asha", ["5", "2", "1"]), ("ravi", ["5", "3", "1"])] {
@@ -301,7 +272,7 @@ async fn marks_and_tolerance_of_earlier_versions_follow_the_worth_too() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_workbook_has_the_question_only_once_the_paper_is_released() {
-    let cluster = sat_exam().await;
+    let cluster = sat().await.cluster;
     let has_question = async |name: &str| {
         let out = cluster.path(name).display().to_string();
         let export = ["marks", "export", "2", "2", "--marker", "asha", "--out", &out];

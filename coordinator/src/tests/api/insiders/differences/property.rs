@@ -16,7 +16,7 @@ use serde_json::json;
 
 use super::{
     super::{
-        board::{Board, Mode, PAPER, RIGHT, WRONG, tet},
+        board::{Board, PAPER, RIGHT, WRONG, tet},
         cases::entry,
     },
     correct, opened_by_shares, preview, replace_code,
@@ -119,7 +119,7 @@ async fn sit(board: &Board, id: u32) {
 async fn run(opened: Opened, seed: Option<u64>) -> Run {
     let people: Vec<_> = (1..=PEOPLE).collect();
     let board = match opened {
-        Opened::ByRelease => Board::running(Mode::Exam, PAPER, &people).await,
+        Opened::ByRelease => Board::running(PAPER, &people).await,
         Opened::ByShares => opened_by_shares(&people).await,
     };
     let mut rng = seed.map(StdRng::seed_from_u64);

@@ -70,7 +70,7 @@ async fn an_essay_is_marked_again_by_its_student_but_never_in_an_exam_of_the_boa
     }
     assert_eq!(board.get(ESHA, &of_hari).await.unwrap()[0]["marks"], "7");
 
-    board.enrol(&[1, 2], "real").await;
+    board.enrol(&[1, 2]).await;
     board.plan("asha", "1v1", "real", 7_200..7_320).await.unwrap();
     let sitting = board.read(|state| state.sittings_in(Some(tet())).next().unwrap().id);
     let by_name = format!("sittings/{sitting}/scripts/1/next?marker=asha&candidate=1");

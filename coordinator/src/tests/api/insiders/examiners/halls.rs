@@ -64,7 +64,7 @@ async fn the_board_plans_over_a_test_and_its_examiner_is_told() {
     assert_eq!(is_blocked().await, false);
     assert!(board.read(|state| !state.sittings().any(|one| state.delays_upkeep(one))));
 
-    board.enrol(&[1], "real").await;
+    board.enrol(&[1]).await;
     board.plan("asha", "1v1", "real", 1..61).await.unwrap();
     let is_planned = |state: &state::State| state.sittings().any(|one| one.id.0 > test.sitting).then_some(());
     board.cluster.until(is_planned).await;

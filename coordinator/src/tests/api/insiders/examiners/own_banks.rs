@@ -250,7 +250,7 @@ async fn no_page_or_preview_tells_of_the_boards_papers_or_of_another_examiners()
     let before = all_seen().await;
 
     // The board and Esha now draw, plan and correct the same questions.
-    board.enrol(&[1, 2], "real").await;
+    board.enrol(&[1, 2]).await;
     board
         .send("asha", "papers/1v1/key", "item,dropped\n1,yes\n")
         .await

@@ -76,12 +76,12 @@ async fn all_her_acts(board: &Board) -> (BTreeMap<(&'static str, usize), Value>,
 /// The exam `tet` is closed on this paper. The board also has it as the bank `2v1`, and as the sealed paper `3v1`.
 async fn board_with(paper: &str) -> Board {
     let board = Board::with_examiners_and(paper).await;
-    board.enrol(&[1, 2], "real").await;
+    board.enrol(&[1, 2]).await;
     board.plan("asha", "1v1", "real", -3_000..-2_940).await.unwrap();
     board.release("1v1").await;
     board.sit(1, 1, RIGHT).await;
     board.sit(1, 2, WRONG).await;
-    board.finish().await;
+    board.close().await;
     board.add_uncalled_portal().await;
     for _ in 0..2 {
         board.seal("setter", paper).await;
@@ -98,7 +98,6 @@ async fn of_the_board(board: &Board) -> Value {
         "draws",
         "papers",
         "papers/1v1/content",
-        "sittings/1/results",
         "exams/tet/results",
     ] {
         all.push(board.get("asha", path).await.expect(path));

@@ -6,7 +6,7 @@ use ops_api::{Method, Permission, access::examiners::OPERATIONS, operations::spe
 use protocol::audit::AuditOutcome;
 
 use super::{
-    super::board::{Board, Mode, PAPER, Reply},
+    super::board::{Board, PAPER, Reply},
     ESHA, FARID, Held,
     samples::{Request, for_examiners, requests},
     targets::{Stage, Target, Targets},
@@ -21,7 +21,7 @@ const SECRETS: [&str; 5] = [TITLE, "Gita Gore", "Teacher 1", "QUIZ", "SECRET"];
 
 /// Gives the board's exam people and a sitting. It is some days ahead, so that tests can be held today.
 async fn exam_of(board: &Board) -> Target {
-    board.enrol(&[1, 2], "real").await;
+    board.enrol(&[1, 2]).await;
     board.plan("asha", "1v1", "real", 7_200..7_320).await.unwrap();
     let held = Held {
         owner: "asha",
@@ -159,7 +159,7 @@ fn console_routes() -> Vec<(reqwest::Method, &'static str)> {
 async fn no_address_of_the_console_shows_or_changes_what_is_not_the_examiners() {
     let address = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
     let cluster = Cluster::start_with(&[], |settings| settings.console.address = address.to_string()).await;
-    let mut board = Board::on(cluster, Mode::Exam, PAPER).await;
+    let mut board = Board::on(cluster, PAPER).await;
     board.add_examiner(ESHA, &[1]).await;
     board.add_examiner(FARID, &[]).await;
     let targets = [

@@ -19,7 +19,7 @@ impl World {
         if self.model.is_closed() || self.model.names.contains_key(&id) {
             return None;
         }
-        self.board.enrol(&[id], "").await;
+        self.board.enrol(&[id]).await;
         self.model.names.insert(id, format!("Teacher {id}"));
         self.model.note_change(id, "in the exam");
         Some(())

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use state::{Command, SubjectCommand, slips::SlipCommand};
 
 use super::{
-    super::board::{Board, Mode, tet},
+    super::board::{Board, tet},
     findings::Breach,
     steps::{ClassAct, District},
     world::{MINUTE, World},
@@ -63,7 +63,7 @@ impl World {
             .read(|state| state.slips_since(tet()))
             .filter(|_| self.model.papers.is_empty())?;
         let paper = self.new_paper().await;
-        let mut body = Board::plan_body(Mode::Exam, &paper, "Test", 1440..1451);
+        let mut body = Board::plan_body(&paper, "Test", 1440..1451);
         body["duration_ms"] = (10 * MINUTE).into();
         self.ask("sittings", body).await.unwrap();
         self.agree("sittings/1/start-now", json!({})).await.unwrap();

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 
 use super::{
     super::{
-        board::{Board, Mode, PAPER},
+        board::{Board, PAPER},
         clock::SkippingClock,
     },
     findings::{Breach, Case},
@@ -40,13 +40,8 @@ pub(super) struct World {
 impl World {
     pub(super) async fn new() -> Self {
         let clock = Arc::<SkippingClock>::default();
-        let board = Board::on(
-            Cluster::start_on(clock.clone(), &[], |_| ()).await,
-            Mode::Exam,
-            PAPER,
-        )
-        .await;
-        board.enrol(&PEOPLE, "").await;
+        let board = Board::on(Cluster::start_on(clock.clone(), &[], |_| ()).await, PAPER).await;
+        board.enrol(&PEOPLE).await;
         let offline = json!({ "url": "https://results.example.org", "is_offline": true });
         let invited = board.post("engineer", "portals", offline).await.unwrap();
         let (invitation, folder) = (

@@ -9,7 +9,7 @@ const EXPORT: &str = "candidates/2/export";
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_export_has_one_persons_whole_exam_and_no_answers_before_the_closing() {
-    let board = Board::running(Mode::Exam, PAPER, &[1, 2]).await;
+    let board = Board::running(PAPER, &[1, 2]).await;
     board.sit(1, 1, WRONG).await;
     board.sit(1, 2, RIGHT).await;
     let patch = json!({ "category": "Nomadic", "disability": true, "gender": "woman", "needs": ["scribe"], "extra_permille": 333, "roll": "R2" });
@@ -76,21 +76,5 @@ async fn an_export_has_one_persons_whole_exam_and_no_answers_before_the_closing(
     assert_eq!(column(&exam["orders"], "reason"), json!(["Documents"]));
     assert!(column(&data["audit"], "by").to_string().contains("user auditor"));
     assert!(!text.contains("Teacher 1") && !board.audit().contains("Nomadic"));
-    board.stop().await;
-}
-
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_export_by_batch_waits_with_the_marks_and_leaves_out_a_numbers_earlier_holder() {
-    let board = Board::running(Mode::Batch, PAPER, &[1, 2]).await;
-    let sittings = async || board.get("asha", EXPORT).await.unwrap()["sittings"].clone();
-    board.sit(1, 2, RIGHT).await;
-    board.score("ops", 1).await.unwrap();
-    assert_eq!(sittings().await[0]["scores"], json!([]));
-    board.sit(1, 1, WRONG).await;
-    board.finish().await;
-    assert_eq!(sittings().await[0]["scores"][0]["total"], "3");
-    let candidates = cluster::samples::candidates(2..3, "next");
-    board.propose(state::Command::Enrol { candidates }).await;
-    assert_eq!(sittings().await, json!([]));
     board.stop().await;
 }

@@ -34,7 +34,7 @@ impl Board {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn nobody_cuts_a_portal_off_or_redirects_objections_unseen() {
-    let board = Board::with_paper(Mode::Exam, PAPER).await;
+    let board = Board::with_paper(PAPER).await;
     // The centre calls a portal that is online, so this one has a port of the test's own.
     let silent = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     let (own, other) = (

@@ -15,7 +15,7 @@ use results::Status;
 use serde_json::{Value, json};
 
 use super::{
-    super::board::{Board, Mode, PAPER, RIGHT, refused},
+    super::board::{Board, PAPER, RIGHT, refused},
     HOUR, column, objection,
 };
 
@@ -218,19 +218,13 @@ async fn only_what_is_scheduled_leaves_the_centre_with_its_times_answers_and_not
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn no_roster_or_later_list_gives_the_number_of_a_closed_exam_to_somebody_else() {
-    let board = Board::with_paper(Mode::Exam, PAPER).await;
+async fn no_later_list_gives_the_number_of_a_closed_exam_to_somebody_else() {
+    let board = Board::with_paper(PAPER).await;
     let list = async |exam: &str, (name, born): (&str, &str), code: &str| {
         let patch = json!({ "name": name, "date_of_birth": born, "preferences": [1] });
         let entries = json!({ "entries": [{ "number": 1, "access_code": code, "patch": patch }] });
         board
             .post("asha", &format!("exams/{exam}/registrations"), entries)
-            .await
-    };
-    let roster = async |name: &str, code: &str| {
-        let entry = json!({ "number": 1, "name": name, "district": 1, "batch": "b", "access_code": code });
-        board
-            .post("asha", "roster", json!({ "candidates": [entry] }))
             .await
     };
     list("tet", ("Asha Patil", "1980-01-31"), CODES[0]).await.unwrap();
@@ -246,7 +240,6 @@ async fn no_roster_or_later_list_gives_the_number_of_a_closed_exam_to_somebody_e
     let stick = Stick::new(&board).await;
     let file = stick.publication(1).await;
 
-    refused(roster("Sunil Patil", CODES[1]).await, "stays theirs");
     refused(
         list("next", ("Sunil Patil", ""), CODES[1]).await,
         "in a closed exam",
@@ -268,7 +261,9 @@ async fn no_roster_or_later_list_gives_the_number_of_a_closed_exam_to_somebody_e
             .name
             .contains("Asha Patil")
     );
-    roster("Asha Patil", CODES[0]).await.unwrap();
+    list("next", ("Asha Patil", "1980-01-31"), CODES[0])
+        .await
+        .unwrap();
     assert!(stick.sign_in(&file, CODES[0]).await.is_some());
     board.stop().await;
 }

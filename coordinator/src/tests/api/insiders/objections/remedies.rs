@@ -5,7 +5,7 @@ use protocol::ids::ItemNo;
 use serde_json::{Value, json};
 
 use super::{
-    super::board::{Board, Mode, PAPER, RIGHT, refused},
+    super::board::{Board, PAPER, RIGHT, refused},
     FIRST, column, objection,
 };
 
@@ -174,12 +174,12 @@ async fn the_name_beside_an_option_of_a_shuffled_qti_item_makes_that_option_righ
          {choices}</choiceInteraction></itemBody><responseProcessing \
          template='http://www.imsglobal.org/question/qti_v2p1/rptemplates/match_correct'/></assessmentItem>"
     );
-    let board = Board::with_paper(Mode::Exam, PAPER).await;
+    let board = Board::with_paper(PAPER).await;
     board
         .send("setter", "papers?title=QTI&format=qti-item", &item)
         .await
         .unwrap();
-    board.enrol(&[1], "real").await;
+    board.enrol(&[1]).await;
     board.plan("asha", "2v1", "real", -1..120).await.unwrap();
     board.release("2v1").await;
     let mut events = board.whole_attempt(1, RIGHT);

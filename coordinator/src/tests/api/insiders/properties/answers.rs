@@ -17,7 +17,7 @@ use serde_json::{Value, json};
 use state::Command;
 
 use super::{
-    super::board::{ACCOUNTS, Board, Mode, PAPER, RIGHT, WRONG, refused},
+    super::board::{ACCOUNTS, Board, PAPER, RIGHT, WRONG, refused},
     ask, bodies, comparable, requests_with,
 };
 
@@ -83,7 +83,7 @@ fn every_route<'a>(callers: &[&'a str]) -> Vec<(&'a str, Request)> {
         for (spec, path, body) in requests_with(who, |spec| bodies(spec).or_else(|| Some(vec!["{}".into()])))
         {
             let paths = ops_api::tables::EXPORTED
-                .map(|table| path.replace("/tables/responses", &format!("/tables/{}", table.name)));
+                .map(|table| path.replace("/tables/events", &format!("/tables/{}", table.name)));
             all.extend(
                 BTreeSet::from(paths)
                     .into_iter()
@@ -159,7 +159,7 @@ async fn twins(make: impl AsyncFn([u8; 3]) -> Board) -> [Board; 2] {
 
 /// Sitting 1 is closed, and sitting 2 is open as candidate 1's resit.
 async fn with_a_resit() -> Board {
-    let board = Board::over(Mode::Exam, PAPER, &[1, 2]).await;
+    let board = Board::over(PAPER, &[1, 2]).await;
     for id in [1, 2] {
         board.sit(1, id, [2, 2, 2]).await;
     }
@@ -178,7 +178,7 @@ async fn with_a_resit() -> Board {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn no_route_tells_two_sets_of_answers_apart_while_somebody_writes() {
     let twins = twins(async |given| {
-        let board = Board::running(Mode::Exam, PAPER, &[1, 2]).await;
+        let board = Board::running(PAPER, &[1, 2]).await;
         hand_in(&board, 1, given).await;
         board.begin(0, 1, 2, given).await;
         board
@@ -213,10 +213,10 @@ async fn no_route_tells_them_apart_in_a_resit_whose_closing_has_one_approval() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_same_comparison_notices_answers_and_digests_after_the_closing() {
     let twins = twins(async |given| {
-        let board = Board::running(Mode::Exam, PAPER, &[1, 2]).await;
+        let board = Board::running(PAPER, &[1, 2]).await;
         hand_in(&board, 1, given).await;
         board.sit(1, 2, given).await;
-        board.finish().await;
+        board.close().await;
         board
     })
     .await;
@@ -281,7 +281,7 @@ async fn counts_times_genuine_receipts_and_a_closed_sittings_frames_stay_readabl
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn after_the_closing_a_receipt_is_compared_with_the_signed_sheet() {
     for given in GIVEN {
-        let board = Board::running(Mode::Exam, PAPER, &[1, 2]).await;
+        let board = Board::running(PAPER, &[1, 2]).await;
         hand_in(&board, 1, given).await;
         board.sit(1, 2, given).await;
         let check = async || {

@@ -14,7 +14,7 @@ use state::retirement::Audience;
 use super::{
     super::{
         banks::{numbers, request},
-        board::{ACCOUNTS, Board, Mode},
+        board::{ACCOUNTS, Board},
     },
     ask, bodies, comparable, requests_with,
 };
@@ -38,31 +38,32 @@ fn bank(count: u8) -> String {
     )
 }
 
-/// Papers 2v1 and 3v1 are drawn, and planned as a sitting and its reserve. Half the bank was since sat as paper 4v1,
+/// Papers 2v1 and 3v1 are drawn, and planned as a sitting and its reserve. Half the bank was since sat as paper 4v1 of another exam,
 /// and paper 5v1 is the bank with one more question.
-async fn drawn(mode: Mode) -> Board {
-    let board = Board::with_paper(mode, &bank(40)).await;
+async fn drawn() -> Board {
+    let board = Board::with_paper(&bank(40)).await;
     board
         .draw(request(&["1v1"], 2, &json!([{ "questions": 10 }])))
         .await;
-    board.enrol(&[1, 2], "real").await;
-    let mut plan = Board::plan_body(mode, "2v1", "real", -300..-240);
+    board.enrol(&[1, 2]).await;
+    let mut plan = Board::plan_body("2v1", "real", -300..-240);
     plan["reserve"] = "3v1".into();
     board.post("asha", "sittings", plan).await.unwrap();
     board
         .send("setter", "papers?title=Mine", &bank(20))
         .await
         .unwrap();
+    board.create_exam("other", "Other").await;
+    let plan = Board::plan_body_in("other", "4v1", "nobody", -300..-240);
+    board.post("asha", "sittings", plan).await.unwrap();
+    board.release("4v1").await;
     board
-        .post(
-            "asha",
-            "sittings",
-            Board::plan_body(Mode::Batch, "4v1", "nobody", -300..-240),
-        )
+        .post("asha", "exams/other/closing", json!({}))
         .await
         .unwrap();
-    board.release("4v1").await;
-    board.score("asha", 3).await.unwrap();
+    board.approve().await;
+    let sat = "4v1".parse().unwrap();
+    board.cluster.until(|state| state.key_opened(sat)).await;
     board
         .send("setter", "papers?title=Again", &bank(41))
         .await
@@ -151,40 +152,36 @@ async fn no_reply_tells_two_seeds_apart_until_the_release() {
         .filter(|name| !["bala", "nitin"].contains(name))
         .chain(["ops"])
         .collect();
-    for mode in [Mode::Exam, Mode::Batch] {
-        let twins = [drawn(mode).await, drawn(mode).await];
-        assert_ne!(
-            numbers(&twins[0].opened(papers[0])),
-            numbers(&twins[1].opened(papers[0]))
-        );
-        // The comparison takes long numbers for times, so sizes are compared here.
-        assert_eq!(
-            (&twins[0].sealed_sizes(&papers) | &twins[1].sealed_sizes(&papers)).len(),
-            1
-        );
-        assert_eq!(
-            (&notice_lengths(&twins[0]).await | &notice_lengths(&twins[1]).await).len(),
-            1
-        );
-        if mode == Mode::Exam {
-            let warning = twins[0].get("asha", "papers/2v1/repeats").await.unwrap();
-            assert_eq!(
-                warning["sources"],
-                json!(["4v1"]),
-                "the comparison covers a warning"
-            );
-        }
-        let found = differing(&twins, &callers).await;
-        assert!(found.is_empty(), "{mode:?}: {found:#?}");
-        for board in twins {
-            board.stop().await;
-        }
+    let twins = [drawn().await, drawn().await];
+    assert_ne!(
+        numbers(&twins[0].opened(papers[0])),
+        numbers(&twins[1].opened(papers[0]))
+    );
+    // The comparison takes long numbers for times, so sizes are compared here.
+    assert_eq!(
+        (&twins[0].sealed_sizes(&papers) | &twins[1].sealed_sizes(&papers)).len(),
+        1
+    );
+    assert_eq!(
+        (&notice_lengths(&twins[0]).await | &notice_lengths(&twins[1]).await).len(),
+        1
+    );
+    let warning = twins[0].get("asha", "papers/2v1/repeats").await.unwrap();
+    assert_eq!(
+        warning["sources"],
+        json!(["4v1"]),
+        "the comparison covers a warning"
+    );
+    let found = differing(&twins, &callers).await;
+    assert!(found.is_empty(), "{found:#?}");
+    for board in twins {
+        board.stop().await;
     }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_same_comparison_notices_the_seed_after_the_closing() {
-    let twins = [drawn(Mode::Exam).await, drawn(Mode::Exam).await];
+    let twins = [drawn().await, drawn().await];
     for board in &twins {
         board.release("2v1").await;
         board.close().await;

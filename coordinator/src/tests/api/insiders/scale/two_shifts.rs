@@ -13,7 +13,7 @@ use protocol::{
 use serde_json::{Value, json};
 
 use super::super::{
-    board::{Board, Mode, PAPER, RIGHT, WRONG},
+    board::{Board, PAPER, RIGHT, WRONG},
     clock::SkippingClock,
 };
 use crate::harness::Cluster;
@@ -24,7 +24,7 @@ const AT_ONCE: usize = 100;
 impl Board {
     /// Candidates from 1 on are in Mumbai. Shift 1 is there in an hour, and shift 2 there and in Pune in three.
     pub(super) async fn in_two_shifts(clock: Arc<SkippingClock>, people: u32) -> Self {
-        let board = Self::on(Cluster::start_on(clock, &[], |_| ()).await, Mode::Exam, PAPER).await;
+        let board = Self::on(Cluster::start_on(clock, &[], |_| ()).await, PAPER).await;
         let evening = board.seal_titled("Evening").await;
         let halls: Vec<_> = (1..=20)
             .map(|name| json!({ "name": name.to_string(), "seats": 100, "accessible": false }))
@@ -48,7 +48,7 @@ impl Board {
     }
 
     pub(super) async fn plan_in(&self, exam: &str, paper: &str, minutes: Range<i64>, districts: &[&str]) {
-        let mut body = Self::plan_body(Mode::Exam, paper, &format!("Shift on {paper}"), minutes);
+        let mut body = Self::plan_body(paper, &format!("Shift on {paper}"), minutes);
         (body["exam"], body["districts"]) = (exam.into(), districts.into());
         self.post("asha", "sittings", body).await.unwrap();
     }

@@ -11,10 +11,7 @@ use serde_json::{Value, json};
 use state::Profile;
 
 use super::{
-    super::{
-        board::{Board, Mode},
-        clock::SkippingClock,
-    },
+    super::{board::Board, clock::SkippingClock},
     findings::{Breach, Case},
     hall_acts::ExamServer,
     model::{Closer, Model, Phase},
@@ -61,7 +58,7 @@ impl World {
             settings.link.advertise = address;
             without_ballast(settings);
         });
-        let mut board = Board::without_accounts(cluster.await, Mode::Exam).await;
+        let mut board = Board::without_accounts(cluster.await).await;
         let key = ClusterKey::read(&board.cluster.path("cluster.key")).unwrap();
         let officers = ["asha", "bala"].map(|name| (name, Some(Role::Officer)));
         let examiners = [Examiner::Esha, Examiner::Farid].map(|one| (one.account(), None));

@@ -26,7 +26,7 @@ async fn covered(board: &Board, whom: Value) -> Result<Value, String> {
 /// 6 to 9 have their seats at Gamma.
 async fn with_four_at_gamma(minutes: std::ops::Range<i64>) -> Board {
     let board = board(minutes).await;
-    board.enrol(&[7, 8, 9], "").await;
+    board.enrol(&[7, 8, 9]).await;
     for id in 7..=9 {
         seat(&board, id, "Gamma").await.unwrap();
     }

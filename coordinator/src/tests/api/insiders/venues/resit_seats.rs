@@ -162,7 +162,7 @@ async fn a_resit_is_drawn_at_another_venue_and_the_lists_say_where_each_sat() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_resit_takes_the_seats_of_the_first_sitting_but_not_those_of_another_resit() {
     let board = board(-300..-240).await;
-    board.enrol(&[7, 8], "").await;
+    board.enrol(&[7, 8]).await;
     put_venue(&board, "Beta", &[5]).await;
     plan(&board, &[1, 2, 3, 7, 8], 60).await;
     draw(&board, 2, 7, &["Beta"]).await.unwrap();

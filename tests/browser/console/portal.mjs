@@ -11,7 +11,7 @@ import { test } from "node:test";
 import { setting, withDevices } from "../drivers/page.mjs";
 import { MARKUP, findings } from "./desk.mjs";
 import { addBeforeOfficers, firstOfficers, giveCode } from "./people.mjs";
-import { ctl, eventually, file, inIndia, path } from "./system.mjs";
+import { eventually, inIndia } from "./system.mjs";
 
 const [PORTAL, SILENT] = [setting("PARIKSHA_PORTAL"), setting("PARIKSHA_SILENT_PORTAL")];
 const [HOUR, DAY] = [3_600_000, 86_400_000];

@@ -107,17 +107,24 @@ impl Campaign {
 
     /// Lets each candidate begin at the nodes whose URLs `nodes` gives.
     pub(crate) fn sit_at(&self, nodes: impl Fn(&SignIn) -> Vec<String>) -> Sitting {
+        // As the page does, this client leaves a frozen node after a few seconds.
+        self.sit_with(|| Client::http(None).expect("no certificate is parsed"), nodes)
+    }
+
+    /// Does the same through the HTTP client that `http` gives each of them.
+    pub(crate) fn sit_with(
+        &self,
+        http: impl Fn() -> reqwest::Client,
+        nodes: impl Fn(&SignIn) -> Vec<String>,
+    ) -> Sitting {
         let go_on = Arc::new(AtomicBool::new(true));
         let mut candidates = JoinSet::new();
         for sign_in in self.sign_ins.clone() {
             let (sitting, exam, seed) = (self.sitting, Arc::clone(&self.exam), self.seed);
             let (tally, go_on) = (Arc::clone(&self.tally), Arc::clone(&go_on));
-            let addresses = nodes(&sign_in);
+            let client = Client::new(http(), nodes(&sign_in), sign_in.candidate, &sign_in.code);
             candidates.spawn(async move {
                 let sat = async {
-                    // As the page does, it leaves a frozen node after a few seconds.
-                    let client =
-                        Client::new(Client::http(None)?, addresses, sign_in.candidate, &sign_in.code);
                     let candidate = Candidate::start(client, sitting, exam, seed, tally).await?;
                     Ok(candidate.sit(go_on).await?.submit().await?.client.memory)
                 };

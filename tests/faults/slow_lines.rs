@@ -1,4 +1,4 @@
-//! Slow lines: a backlog goes up, and a new node gets its roster and paper. `PARIKSHA_FULL_SIZE=1` runs the sizes of
+//! Slow lines: a backlog goes up, and a new node gets its candidates and paper. `PARIKSHA_FULL_SIZE=1` runs the sizes of
 //! docs/developing/testing.md, which take a quarter of an hour, and also judges the rate.
 
 mod backlog;

@@ -113,6 +113,19 @@ impl Cluster {
         }
     }
 
+    /// Returns a handle that gives this cluster's commands with another version's program.
+    #[must_use]
+    pub fn with_program(&self, program: &Path) -> Self {
+        Self {
+            child: None,
+            program: program.to_owned(),
+            plan: self.plan.clone(),
+            settings: self.settings.clone(),
+            directory: None,
+            _ports: None,
+        }
+    }
+
     /// Stops the whole cluster and starts it again on the same directory.
     pub async fn restart(&mut self) -> anyhow::Result<()> {
         self.restart_after(|_| Ok(())).await

@@ -46,6 +46,8 @@ pub struct College {
 pub struct Pc {
     /// The data folder of `serve`.
     pub data: PathBuf,
+    /// The program that its next `serve` runs, and that gives its commands.
+    pub program: PathBuf,
     port: u16,
     child: Option<Child>,
 }
@@ -69,6 +71,7 @@ impl College {
         self.count += 1;
         Ok(Pc {
             data: self.directory.path().join(format!("pc-{number}")),
+            program: pariksha().clone(),
             port: self.ports.first + offset,
             child: None,
         })
@@ -95,7 +98,7 @@ impl Pc {
     pub async fn serve(&mut self, flags: &[&Path]) -> Result<String> {
         let path = self.data.with_extension("log");
         let log = File::create(&path)?;
-        let child = Command::new(pariksha())
+        let child = Command::new(&self.program)
             .args([
                 "serve",
                 "--address",
@@ -177,7 +180,7 @@ impl Pc {
 
     /// Returns the handle that gives `ctl` commands to this PC.
     pub fn board(&self) -> Cluster {
-        Cluster::served_in(&self.data)
+        Cluster::served_in(&self.data).with_program(&self.program)
     }
 
     /// Returns the URL of the exam page.
@@ -203,7 +206,7 @@ impl Pc {
 
     /// Runs a command of `pariksha-node`, whose words have no spaces, for this PC's disk.
     pub async fn node(&self, words: &str) -> Result<()> {
-        let output = tokio::process::Command::new(pariksha())
+        let output = tokio::process::Command::new(&self.program)
             .arg("as-node")
             .args(words.split(' '))
             .arg("--data")

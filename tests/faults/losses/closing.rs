@@ -4,7 +4,10 @@ use std::{collections::BTreeMap, fs};
 
 use anyhow::{Context, Result, ensure};
 use exams::sheet::Sheet;
-use protocol::{digest, ids::CandidateId, response::Response};
+use protocol::{
+    ids::{CandidateId, OptionId},
+    response::Response,
+};
 use serde_json::{Value, json};
 use tests::{
     cluster::{Cluster, until},
@@ -91,18 +94,36 @@ async fn decide(board: &Cluster, case: &Value, wanted: Option<&Response>) -> Res
     ctl(board, &decide).await.map(drop)
 }
 
-/// A result has the digest of the answers that were scored.
+/// The totals count the last answers that are right, and the analysis of each question counts all of them.
 async fn last_answers_are_scored(board: &Cluster, class: &Class) -> Result<()> {
-    let results = csv::Reader::from_path(oracle::published(board, SITTING).await?)?;
-    let results: Vec<BTreeMap<String, String>> = results.into_deserialize().collect::<Result<_, _>>()?;
+    let results = oracle::results(board, EXAM, &[]).await?;
     ensure!(results.len() == CANDIDATES, "{results:?}");
+    let mut given = BTreeMap::<_, u64>::new();
     for row in results {
-        let last = responses(&class.answers, CandidateId(row["candidate"].parse()?));
-        let digest = digest::of_responses(last.iter().map(|(item, response)| (*item, response)));
+        let last = responses(&class.answers, CandidateId(row["number"].parse()?));
+        let right = last.values().filter(|one| **one == Response::Choice(OptionId(1)));
         ensure!(
-            row["digest"] == digest.to_string() && row["review"] == "0",
+            row["total"] == right.count().to_string(),
             "{last:?} are not what was scored: {row:?}"
         );
+        for (item, response) in last {
+            let Response::Choice(option) = response else {
+                anyhow::bail!("{response:?} is no choice")
+            };
+            *given
+                .entry(json!([item, option.0.to_string()]).to_string())
+                .or_default() += 1;
+        }
     }
+    let analysis = ctl(board, &format!("sitting analyse {SITTING}")).await?;
+    let mut scored = BTreeMap::new();
+    for item in rows(&analysis["items"]) {
+        ensure!(item["undecided"] == 0, "{item}");
+        for one in rows(&item["given"]) {
+            let count = one["candidates"].as_u64().context("a count")?;
+            scored.insert(json!([item["item"], one["given"]]).to_string(), count);
+        }
+    }
+    ensure!(scored == given, "{given:?} were given, and {scored:?} scored");
     Ok(())
 }

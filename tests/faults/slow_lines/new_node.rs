@@ -1,4 +1,4 @@
-//! The way down: a machine joins at 16 kbit/s and gets roster and paper at 64 kbit/s. Beside it, a district whose UDP is throttled
+//! The way down: a machine joins at 16 kbit/s and gets candidates and paper at 64 kbit/s. Beside it, a district whose UDP is throttled
 //! changes to TCP.
 
 use std::{fmt::Write, process::Stdio};

@@ -23,8 +23,8 @@ use tests::{
 };
 use tokio::process::Command;
 
-use super::{Machines, trial_marker};
-use crate::campaign::{BRISK, Campaign, seed};
+use super::{Machines, restored_by, trial_marker};
+use crate::campaign::{Campaign, seed};
 
 /// A majority of the centre and one of the school's nodes always run.
 const TURNS: [&[&str]; 5] = [
@@ -114,6 +114,8 @@ async fn upgrade_from(release: Release) -> Result<()> {
         .await?;
     sample::publish(cluster, "today", "final").await?;
     ctl(cluster, "verify @today-1 --closing @today-closing").await?;
+    sample::close(cluster, "between").await?;
+    assert_eq!(oracle::results(cluster, "between", &[]).await?[0]["total"], "1");
     earlier.is_unchanged(cluster).await?;
     earlier.gets_its_final_result(cluster).await
 }
@@ -125,17 +127,16 @@ async fn roll(
     earlier: &mut Earlier,
     released: &Path,
 ) -> Result<()> {
-    let cluster = &campaign.cluster;
-    let new = Cluster::running_in(&cluster.plan.data).await?;
-    fs::write(trial_marker(cluster), "")?;
+    fs::write(trial_marker(&campaign.cluster), "")?;
     for (round, program) in (0..).zip([pariksha(), released, pariksha()]) {
+        let cluster = &campaign.cluster.with_program(program);
         for (turn, names) in TURNS.into_iter().enumerate() {
             campaign.answers_more(1).await?;
             earlier.object(turn, ItemNo(4 + round)).await?;
             machines.change(names, program).await?;
             if (round, names) == (2, &["coordinator-3"]) {
-                Box::pin(finishes_by_itself(&new, released)).await?;
-                Box::pin(older_machines_wait(&new, released)).await?;
+                Box::pin(finishes_by_itself(cluster, released)).await?;
+                Box::pin(older_machines_wait(cluster, released)).await?;
                 earlier.portal.kill();
                 earlier.portal.program.clone_from(pariksha());
                 earlier.portal.start().await?;
@@ -143,7 +144,7 @@ async fn roll(
         }
         cluster.takes_commands().await?;
         if round == 0 {
-            Box::pin(hold_a_sitting_by_batch(cluster)).await?;
+            Box::pin(hold_another_exam(cluster)).await?;
         } else {
             sample::in_step(cluster).await?;
         }
@@ -164,20 +165,7 @@ async fn finishes_by_itself(cluster: &Cluster, released: &Path) -> Result<()> {
     shows("waits_for", json!(["machine 3 is still trying this version"])).await?;
     fs::remove_file(trial_marker(cluster))?;
     shows("finished", json!(true)).await?;
-    let mut backups = (1..=3).map(|id| cluster.path(format!("coordinator-{id}/before-upgrade.backup")));
-    let backup = backups
-        .find(|path| path.exists())
-        .context("no machine has a backup")?;
-    let mut restore = Command::new(released);
-    restore.args(["as-coordinator", "restore"]).arg(backup);
-    restore.arg("--check");
-    let restored = restore
-        .arg("--cluster-key")
-        .arg(cluster.path("cluster.key"))
-        .output()
-        .await?;
-    ensure!(restored.status.success(), "{restored:?}");
-    Ok(())
+    restored_by(released, cluster).await.map(drop)
 }
 
 /// The centre names the nodes and the portal that need the upgrade, and such a node refuses its bundle.
@@ -208,14 +196,13 @@ async fn older_machines_wait(cluster: &Cluster, released: &Path) -> Result<()> {
     Ok(())
 }
 
-/// The new version writes a roster, a paper, a release and a hand-in, all of which the old version must read next.
-async fn hold_a_sitting_by_batch(cluster: &Cluster) -> Result<()> {
-    let (exam, sign_ins) = (Arc::new(Exam::made(3)), crowd::by_batch::enrol(cluster, 1).await?);
-    let sitting = crowd::by_batch::open_sitting(cluster, &exam, "60m").await?;
-    crowd::wait_until_startable(cluster, &sign_ins, sitting).await?;
-    crowd::sit_all(cluster, &sign_ins, sitting, &exam, &BRISK)
-        .await
-        .map(drop)
+/// The new version writes an exam, a paper, a release and a hand-in, all of which the old version must read next.
+async fn hold_another_exam(cluster: &Cluster) -> Result<()> {
+    let applicants = "number,name,district\n7,Gauri Naik,pune\n";
+    let gauri = crowd::register(cluster, "between", applicants).await?;
+    let paper = crowd::import_paper(cluster, "between.csv", "key,stem,a,b\nA,Is it new?,yes,no\n").await?;
+    let sitting = sample::open(cluster, "between", &paper, &gauri).await?;
+    sample::sit(cluster, &gauri[0], sitting, &[1]).await
 }
 
 /// Opens the exam `today` at two venues. The school's nodes have joined, and do not run yet.

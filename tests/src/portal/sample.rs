@@ -157,14 +157,14 @@ pub async fn register(cluster: &Cluster, exam: &str, title: &str, applicants: &s
     sign_ins(cluster, &format!("{exam}-codes.csv"))
 }
 
-/// Reads a file of access codes in the cluster's folder.
+/// Reads a file of access codes in the cluster's folder. If it names no districts, everybody is in Pune.
 pub fn sign_ins(cluster: &Cluster, name: &str) -> Result<Vec<SignIn>> {
     let sign_in = |row: csv::Result<std::collections::BTreeMap<String, String>>| {
         let row = row?;
         Ok(SignIn {
             candidate: row["number"].parse()?,
             code: row["access_code"].clone(),
-            district: "pune".into(),
+            district: row.get("district").map_or("pune", String::as_str).into(),
         })
     };
     csv::Reader::from_path(cluster.path(name))?

@@ -1,7 +1,6 @@
 //! The centre's speed, on a real system of processes: how fast the backlog of a district that was cut off becomes part of
 //! the merged store on all three coordinators, what each answer costs on the WAN (counted by the relay, headers of IP and
-//! UDP included) in catch-up and at the pace of an exam, how fast a sitting is scored; and, in this process alone, the
-//! merge and the scoring themselves.
+//! UDP included) in catch-up and at the pace of an exam; and, in this process alone, the merge itself.
 //!
 //! `tests/bench/run catchup` builds and runs it.
 
@@ -27,7 +26,7 @@ use backlog::Shape;
 use district::District;
 
 #[derive(Parser)]
-#[command(about = "Catch-up, bytes on the WAN, merge and scoring")]
+#[command(about = "Catch-up, bytes on the WAN, and the merge")]
 struct Arguments {
     /// What is measured.
     #[arg(
@@ -65,11 +64,11 @@ struct Arguments {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum Part {
-    /// Catch-up and scoring through the whole system.
+    /// Catch-up through the whole system.
     Backlog,
     /// The WAN at the pace of an exam.
     Steady,
-    /// Merge and scoring in this process.
+    /// The merge in this process.
     Rates,
 }
 
@@ -109,7 +108,6 @@ async fn system(arguments: &Arguments, found: &mut serde_json::Map<String, serde
             "backlog".into(),
             district.catch_up(&shape, &arguments.answers).await?,
         );
-        found.insert("scored".into(), district.score().await?);
     }
     Ok(())
 }

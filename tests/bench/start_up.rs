@@ -40,9 +40,6 @@ pub(crate) struct StartUp {
     /// Whole exams of choices: each candidate has electives, answers an equal share in a shuffled order, and hands in.
     #[arg(long)]
     handed_in: bool,
-    /// Candidates of earlier years in the node's feed, each with a seat and electives.
-    #[arg(long, default_value_t = 0)]
-    registered: u32,
     /// For the random numbers.
     #[arg(long, default_value_t = 4)]
     seed: u64,
@@ -66,7 +63,6 @@ impl StartUp {
         empty.server.stop()?;
         eprintln!("writing {} answers", self.answers);
         let written = self.write(&fixture, log)?;
-        history::register(&fixture.node.data, self.registered)?;
         // The first start after that moves the head: the others find what a stopped node leaves.
         fixture.start(cores).await?.server.stop()?;
         cores.hold_client()?;

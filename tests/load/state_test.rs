@@ -19,7 +19,7 @@ async fn every_step_of_the_states_test_agrees_with_the_oracle() -> Result<()> {
     let report: Value = serde_json::from_slice(&std::fs::read(out.join("0.002/figures.json"))?)?;
     let steps = report["steps"].as_array().context("steps are listed")?;
     let figures = |name: &str| &steps.iter().find(|step| step["name"] == name).expect(name)["figures"];
-    assert_eq!(steps.len(), 32);
+    assert_eq!(steps.len(), 30);
     assert_eq!(figures("oracle")["found"], report["answers"]);
     assert_eq!(figures("close")["sheets"], 545);
     assert!(figures("restart live")["answers_meanwhile"].as_u64() > Some(0));

@@ -1,4 +1,4 @@
-//! The state's teacher test on one cluster, from the roster to the verified final result, with what each step costs.
+//! The state's teacher test on one cluster, from the applicants to the verified final result, with what each step costs.
 //! `tests/run state-test` builds and runs it; docs/developing/testing.md describes it.
 
 mod calendar;

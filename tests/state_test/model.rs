@@ -106,7 +106,7 @@ pub(crate) struct Model {
 
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Candidate {
-    /// The row of the roster, from 0.
+    /// The row in the list of applicants, from 0.
     pub index: u32,
     id: CandidateId,
     /// Random bits, from which all their answers follow.
@@ -207,7 +207,7 @@ impl Model {
     }
 
     /// One list for both exams.
-    pub(crate) fn roster_csv(self) -> Result<String, std::fmt::Error> {
+    pub(crate) fn applicants_csv(self) -> Result<String, std::fmt::Error> {
         let sitting = (0..DISTRICTS)
             .flat_map(|district| self.district(district).map(move |index| (index, district, EXAM)));
         let others =

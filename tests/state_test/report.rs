@@ -21,7 +21,6 @@ pub(crate) const DELIVER: &str = "deliver";
 pub(crate) const CLOSE: &str = "close";
 pub(crate) const RESTART: &str = "restart";
 pub(crate) const RESTART_LIVE: &str = "restart live";
-pub(crate) const SCORE: &str = "score";
 pub(crate) const RECONCILE: &str = "reconcile";
 pub(crate) const EXPORT: &str = "export";
 pub(crate) const COLD_RESULTS: &str = "results cold";
@@ -393,7 +392,7 @@ impl Report {
             if name == DELIVER && step.figures.get(RATE).is_some_and(|rate| *rate < RATE_MIN) {
                 faults.push(format!("{name}: fewer than {RATE_MIN} answers a second"));
             }
-            if name == SCORE && step.wall_seconds > SCORE_SECONDS_MAX {
+            if name == COLD_RESULTS && step.wall_seconds > SCORE_SECONDS_MAX {
                 faults.push(format!("{name}: longer than {SCORE_SECONDS_MAX} s"));
             }
         }
@@ -413,7 +412,7 @@ mod tests {
             ..Usage::default()
         };
         let step = Step {
-            name: SCORE.into(),
+            name: COLD_RESULTS.into(),
             wall_seconds: seconds,
             processes: [("coordinator-1".into(), usage)].into(),
             ..Step::default()

@@ -143,29 +143,24 @@ impl Run<'_> {
     }
 
     /// Imports a list of so many people. Returns the access codes of those whose indexes are `wanted`.
-    async fn roster(&mut self, (csv, people): (String, u32), wanted: Range<u32>) -> Result<Vec<SignIn>> {
+    async fn register(&mut self, (csv, people): (String, u32), wanted: Range<u32>) -> Result<Vec<SignIn>> {
         #[derive(Deserialize)]
         struct Row {
             number: CandidateId,
             access_code: String,
         }
         let Self { centre, model, .. } = *self;
-        let (roster, codes) = (centre.cluster.file("roster.csv", csv)?, centre.path("codes.csv"));
+        let (list, codes) = (
+            centre.cluster.file("applicants.csv", csv)?,
+            centre.path("codes.csv"),
+        );
         for exam in [OTHER_EXAM, EXAM] {
             centre.ctl(&["exam", "create", exam, "--title", exam]).await?;
         }
         let exams = format!("{OTHER_EXAM},{EXAM}");
-        let command = [
-            "candidate",
-            "import",
-            &roster,
-            "--exam",
-            &exams,
-            "--codes",
-            &codes,
-        ];
+        let command = ["candidate", "import", &list, "--exam", &exams, "--codes", &codes];
         let mut rows: Vec<Row> = Vec::new();
-        self.step("roster", centre.ctl(&command), async |_| {
+        self.step("applicants", centre.ctl(&command), async |_| {
             rows = csv::Reader::from_path(&codes)?
                 .deserialize()
                 .collect::<Result<_, _>>()?;
@@ -173,7 +168,7 @@ impl Run<'_> {
             Ok(Metrics::new())
         })
         .await?
-        .context("nobody can sit without the roster")?;
+        .context("nobody can sit without the applicants")?;
         rows.retain(|row| {
             model
                 .find(row.number)

@@ -1,6 +1,6 @@
 //! The swarm: up to 40,000 simulated teachers against a real cluster on this machine.
 //!
-//! The parent ([`run`]) starts the system, imports roster and paper ([`stage`]), spreads the teachers over processes
+//! The parent ([`run`]) starts the system, imports applicants and paper ([`stage`]), spreads the teachers over processes
 //! ([`shares`], each one [`share`]), breaks and mends what the scenario says ([`events`]), watches who uses the machine
 //! ([`machine`]), and lets the oracle judge ([`verdict`]). It must never change a setting of the system under test.
 

@@ -70,7 +70,7 @@ pub(crate) struct MachineLimits {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Slot {
-    /// What people call it; also the roster's batch.
+    /// What people call it.
     pub name: String,
     /// Which part of every district's teachers.
     pub share: f64,

@@ -1,6 +1,6 @@
-//! One district of the running system: its backlog goes up, its sitting is scored.
+//! One district of the running system: its backlog goes up.
 
-use std::{collections::BTreeSet, time::Duration};
+use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
 use local::demo::{plan::NodePlan, relay::Line};
@@ -48,17 +48,13 @@ pub(crate) struct District {
 impl District {
     pub(crate) async fn start(candidates: u32, items: usize) -> Result<Self> {
         let cluster = Cluster::whole().start().await?;
-        let whole = local::demo::sample::roster(candidates as usize);
-        let wanted = |(number, line): &(usize, &str)| *number == 0 || line.contains(&format!(",{NAME},"));
-        let lines: Vec<&str> = whole
-            .lines()
-            .enumerate()
-            .filter(wanted)
-            .map(|(_, line)| line)
+        let rows: Vec<_> = (1..=candidates)
+            .map(|number| format!("{number},Candidate {number},{NAME}\n"))
             .collect();
-        let sign_ins = crowd::by_batch::enrol_roster(&cluster, lines.join("\n") + "\n").await?;
+        let applicants = format!("number,name,district\n{}", rows.concat());
+        let sign_ins = crowd::register(&cluster, crowd::EXAM, &applicants).await?;
         let exam = Exam::of_real_items(items)?;
-        let sitting = crowd::by_batch::open_sitting(&cluster, &exam, "60m").await?;
+        let sitting = crowd::open_sitting(&cluster, &exam, "60m").await?;
         let papers = cluster.ctl(&["paper", "list"]).await?;
         let paper = papers[0]["paper"].as_str().context("the paper has a name")?;
         let node = cluster
@@ -201,37 +197,6 @@ impl District {
             "seconds": seconds, "seconds_from_heal": from_heal, "answers_per_second": merged as f64 / seconds,
             "wan_bytes_per_answer": per_answer, "up": used.up, "down": used.down, "cpu_seconds": used.cpu_seconds,
         }))
-    }
-
-    /// Scores the sitting through `parikshactl`.
-    pub(crate) async fn score(&self) -> Result<Value> {
-        let before = self.reading().await?;
-        let begun = tokio::time::Instant::now();
-        let scored = self
-            .cluster
-            .ctl(&["result", "score", &self.sitting.to_string()])
-            .await?;
-        let seconds = begun.elapsed().as_secs_f64();
-        let used = before.until(&self.reading().await?);
-        let exams = scored["scored"].as_u64().context("scoring says how many")?;
-        let results = self
-            .cluster
-            .ctl(&["result", "export", &self.sitting.to_string()])
-            .await?;
-        let rows = results.as_array().context("results are a list")?;
-        let candidates: BTreeSet<String> = rows.iter().map(|row| row["candidate"].to_string()).collect();
-        ensure!(
-            rows.len() as u64 == exams && candidates.len() as u64 == exams,
-            "{exams} exams were scored, {} results of {} candidates are held",
-            rows.len(),
-            candidates.len()
-        );
-        println!(
-            "\n`parikshactl result score`: {exams} exams in {seconds:.2} s, {:.0} a second; processor seconds: {}",
-            exams as f64 / seconds,
-            used.cpu_text()
-        );
-        Ok(json!({ "exams": exams, "seconds": seconds, "exams_per_second": exams as f64 / seconds }))
     }
 }
 

@@ -1,5 +1,4 @@
-//! The merge and the scoring by themselves: the centre's own pure state takes frames, the content crate's scoring takes
-//! merged attempts; one thread, no disk, no network.
+//! The merge by itself: the centre's own pure state takes frames; one thread, no disk, no network.
 
 use anyhow::{Context, Result, bail, ensure};
 use bytes::Bytes;
@@ -10,7 +9,6 @@ use protocol::{
         SittingId,
     },
     limits::ENTRY_BYTES_MAX,
-    merge::{LatePolicy, MergedAttempt},
     outline::ResponseKind,
     time::Instant,
     watermark::Watermark,
@@ -36,29 +34,13 @@ pub(crate) fn run(seed: u64, items: usize) -> Result<Value> {
     let exam = Exam::of_real_items(items)?;
     println!("\nin this process alone, by a second of one processor, median of {TURNS}");
     let mut rates = serde_json::Map::new();
-    let mut attempts = Vec::new();
     for records_per_frame in [1, 2, 100] {
         let entries = entries(&exam, seed, records_per_frame)?;
-        let mut found = Vec::new();
-        for _ in 0..TURNS {
-            let (rate, state) = merge(&entries)?;
-            found.push(rate);
-            let merged = state.attempts_of(SITTING).context("nothing rests here")?;
-            attempts = merged.iter().map(|(_, attempt)| attempt).collect();
-        }
+        let mut found: Vec<f64> = (0..TURNS).map(|_| merge(&entries)).collect::<Result<_>>()?;
         let rate = median(&mut found);
         println!("merge, {records_per_frame:>3} answers a frame: {rate:>9.0} answers");
         rates.insert(format!("merged_{records_per_frame}"), rate.into());
     }
-    let paper = import::csv::paper(exam.csv.as_bytes(), "Bench")
-        .ok()
-        .context("the paper imports")?;
-    let mut found: Vec<f64> = (0..TURNS)
-        .map(|_| score(&paper.key, &attempts))
-        .collect::<Result<_>>()?;
-    let rate = median(&mut found);
-    println!("scoring, {items} items: {rate:>9.0} exams");
-    rates.insert("scored".into(), rate.into());
     Ok(json!(rates))
 }
 
@@ -146,7 +128,7 @@ fn centre() -> Result<State> {
     Ok(state)
 }
 
-fn merge(entries: &[Stamped]) -> Result<(f64, State)> {
+fn merge(entries: &[Stamped]) -> Result<f64> {
     let mut state = centre()?;
     let begun = processor_seconds()?;
     for entry in entries {
@@ -155,16 +137,7 @@ fn merge(entries: &[Stamped]) -> Result<(f64, State)> {
             other => bail!("frames were not taken: {other:?}"),
         }
     }
-    Ok((ANSWERS as f64 / (processor_seconds()? - begun), state))
-}
-
-fn score(key: &papers::AnswerKey, attempts: &[MergedAttempt]) -> Result<f64> {
-    let begun = processor_seconds()?;
-    for attempt in attempts {
-        let score = papers::score(key, attempt, LatePolicy::InTimeOnly);
-        std::hint::black_box((score.counts(), score.total_text(), score.encode_items().ok()));
-    }
-    Ok(attempts.len() as f64 / (processor_seconds()? - begun))
+    Ok(ANSWERS as f64 / (processor_seconds()? - begun))
 }
 
 /// How long this thread has had a processor: what others do on the machine does not count.

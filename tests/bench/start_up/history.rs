@@ -1,24 +1,19 @@
-//! Writes what a stopped node holds after exams: a whole sitting in its log, and earlier years' candidates in its feed.
+//! Writes what a stopped node holds after an exam: a whole sitting in its log.
 
 use std::path::Path;
 
 use anyhow::{Result, bail};
-use node::feed::Feed;
 use protocol::{
-    choices::{self, Choices, ChoicesPage, Electives},
+    choices::{self, Electives},
     epoch::Epoch,
-    feed::{Document, FeedEntry, RosterPage},
     frame::{EncodedRecord, FrameBuilder},
-    hall::{Hall, Seat, SeatsPage},
     hash::Hash,
     ids::{
-        AttemptKey, CandidateId, DeviceTag, DistrictId, ItemNo, LogId, OptionId, PaperId, PaperRef,
-        PaperVersion, ResponseSeq, Revision, SittingId,
+        AttemptKey, CandidateId, DeviceTag, ItemNo, LogId, OptionId, PaperId, PaperRef, PaperVersion,
+        ResponseSeq, SittingId,
     },
-    limits::ROSTER_PAGE_MAX,
     record::{Event, HandedInAnswer, HandedInPart, Record, Submission, SubmittedBy},
     response::Response,
-    roster::Candidate,
     time::{Instant, When},
     watermark::Watermark,
 };
@@ -166,57 +161,4 @@ fn electives() -> Result<Electives> {
         "science".parse()?,
     ]
     .into())
-}
-
-/// Adds candidates of earlier tests to the feed, 25,000 a test, behind the first page.
-pub(super) fn register(data: &Path, count: u32) -> Result<()> {
-    let feed = Feed::open(data)?;
-    let choices = Choices {
-        medium: "mr".into(),
-        electives: electives()?,
-    };
-    let candidate = |id: &CandidateId| Candidate {
-        id: *id,
-        district: DistrictId(1),
-        name: "Sunita Ramchandra Deshmukh".into(),
-        roll: format!("26{id}"),
-        batch: format!("test-{}", id.0 / 25_000),
-        extra_permille: 0,
-        code_hash: Hash::ZERO,
-    };
-    let seat = |id: &CandidateId| Seat {
-        hall: Hall {
-            centre: format!("New English School {}", id.0 / 300 % 90),
-            name: format!("Lab {}", id.0 / 30 % 10),
-        },
-        label: (id.0 % 30).to_string(),
-    };
-    let ids: Vec<_> = (0..count)
-        .map(|number| CandidateId(10_000_000 + number))
-        .collect();
-    let pages = (1..).zip(ids.chunks(ROSTER_PAGE_MAX)).flat_map(|(page, ids)| {
-        [
-            Document::Roster(RosterPage {
-                page,
-                candidates: ids.iter().map(candidate).collect(),
-            }),
-            Document::Seats(SeatsPage {
-                page,
-                candidates: ids.iter().map(|id| (*id, seat(id))).collect(),
-            }),
-            Document::Choices(ChoicesPage {
-                page,
-                candidates: ids.iter().map(|id| (*id, choices.clone())).collect(),
-            }),
-        ]
-    });
-    let revisions = (feed.catalogue().revision.0 + 1..).map(Revision);
-    let mut entries = revisions
-        .zip(pages)
-        .map(|(revision, document)| FeedEntry { revision, document })
-        .peekable();
-    while entries.peek().is_some() {
-        feed.store(entries.by_ref().take(64).collect())?;
-    }
-    Ok(())
 }

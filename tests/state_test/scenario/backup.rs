@@ -33,7 +33,7 @@ impl Run<'_> {
             simulated_node::join_district(cluster, district).await?;
         }
         let sign_ins = self
-            .roster((model.roster_csv()?, model.registered()), all.clone())
+            .register((model.applicants_csv()?, model.registered()), all.clone())
             .await?;
         let (sitting, leader) = (
             release(centre, &sign_ins).await?,

@@ -53,22 +53,11 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// Comes after all that needs `result score`, which refuses a key with corrections by medium.
     pub(super) async fn declare(&mut self, sitting: Sitting) -> Result<()> {
         let Self { centre, model, .. } = *self;
         let (paper, file) = (sitting.paper.to_string(), centre.path(CORRECTION));
         let command = ["paper", "key", "correct", &paper, &file, "--yes"];
-        self.step("correct", centre.ctl(&command), async |_| {
-            let scored = centre.ctl(&["result", "score", &sitting.id.to_string()]).await;
-            ensure!(
-                scored
-                    .as_ref()
-                    .is_err_and(|why| why.to_string().contains("cannot be scored by itself")),
-                "`result score` gave {scored:?}"
-            );
-            Ok(Metrics::new())
-        })
-        .await?;
+        self.decide("correct", &command).await?;
 
         let file = centre
             .cluster

@@ -1,4 +1,4 @@
-//! The whole test with one site for each district, from the roster to the replacement of a coordinator.
+//! The whole test with one site for each district, from the applicants to the replacement of a coordinator.
 
 use std::{
     fs::{self, File},
@@ -8,7 +8,6 @@ use std::{
 use anyhow::{Context, Result, ensure};
 use local::demo::{control::Command, plan::COORDINATORS};
 use protocol::ids::SittingId;
-use serde_json::Value;
 use tests::{
     cluster::PATIENCE,
     crowd::{self, SignIn},
@@ -23,11 +22,14 @@ use crate::{
     generator::Sitting,
     meter,
     model::{DISTRICTS, EXAM, district_name},
-    oracle::{reports, sheets, tables},
+    oracle::{
+        declared::{self, Phase},
+        reports, sheets, tables,
+    },
     real_district,
     report::{
         CLOSE, DELIVER, EXPORT, LIVE_SNAPSHOTS, Metrics, RECONCILE, RESTART, RESTART_LIVE, RESTARTED_PEAK,
-        SCORE, figures,
+        figures,
     },
     simulated_node,
 };
@@ -50,7 +52,7 @@ impl Run<'_> {
             simulated_node::join_district(&centre.cluster, district).await?;
         }
         let sign_ins = self
-            .roster((model.roster_csv()?, model.registered()), model.district(0))
+            .register((model.applicants_csv()?, model.registered()), model.district(0))
             .await?;
         let sitting = self.step(
             "release",
@@ -90,7 +92,7 @@ impl Run<'_> {
         self.oracle(model.answers(model.everybody())).await?;
         Box::pin(self.try_out(sitting)).await?;
         let id = sitting.id.to_string();
-        self.scores(&id).await?;
+        self.reconcile(&id).await?;
         self.lose().await?;
         self.export(&id).await?;
         self.backup().await?;
@@ -199,32 +201,15 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// Scoring comes first, because a reconciliation balances only with scores.
-    async fn scores(&mut self, sitting: &str) -> Result<()> {
+    async fn reconcile(&mut self, sitting: &str) -> Result<()> {
         let Self { centre, model, .. } = *self;
-        let ask = async |noun, verb| {
-            Ok(serde_json::from_str::<Value>(
-                &centre.ctl(&[noun, verb, sitting]).await?,
-            )?)
-        };
-        self.step(SCORE, ask("result", "score"), async |scored| {
-            ensure!(scored["scored"] == model.everybody().len());
-            Ok(Metrics::new())
-        })
-        .await?;
-        self.step(RECONCILE, ask("sitting", "reconcile"), async |report| {
-            reports::reconciliation(model, report).map(|()| Metrics::new())
-        })
-        .await?;
-
-        let file = centre.path("merit.csv");
-        let command = ["result", "normalise", "--sittings", sitting, "--out", &file];
-        self.step("merit list", centre.ctl(&command), async |_| {
-            Ok(figures([(
-                "rows",
-                tables::merit_list(model, File::open(&file)?)?,
-            )]))
-        })
+        self.step(
+            RECONCILE,
+            centre.ctl(&["sitting", "reconcile", sitting]),
+            async |report| {
+                reports::reconciliation(model, &serde_json::from_str(report)?).map(|()| Metrics::new())
+            },
+        )
         .await?;
         Ok(())
     }
@@ -245,17 +230,13 @@ impl Run<'_> {
     async fn export(&mut self, sitting: &str) -> Result<()> {
         let Self { centre, model, .. } = *self;
         let folder = tempfile::tempdir_in(&centre.cluster.plan.data)?;
-        let command = [
-            "result",
-            "export",
-            sitting,
-            "--format",
-            "csv",
-            "--dir",
-            &folder.path().to_string_lossy(),
-        ];
+        let out = folder.path().join("export");
+        let command = ["sitting", "export", sitting, "--out", &out.to_string_lossy()];
         self.step(EXPORT, centre.ctl(&command), async |_| {
-            Ok(figures([("rows", tables::export(model, folder.path())?)]))
+            Ok(figures([(
+                "rows",
+                tables::events(model, File::open(out.join("events.csv"))?)?,
+            )]))
         })
         .await?;
         Ok(folder.close()?)
@@ -295,17 +276,15 @@ impl Run<'_> {
         };
         self.step("replace", replace, async |()| {
             ensure!(snapshots()? > before, "the newcomer installed no snapshot");
-            // This compares each attempt, as the newcomer merged it, with the digest in its score.
+            // This compares each attempt, as the newcomer merged it, with its answer sheet.
             reports::reconciliation(
                 model,
                 &centre
                     .json(REPLACED, &format!("sittings/{sitting}/reconciliation"))
                     .await?,
             )?;
-            let table = centre
-                .get(REPLACED, &format!("sittings/{sitting}/tables/results"))
-                .await?;
-            let results = tables::results(model, &*table.bytes().await?)?;
+            let list = centre.get(REPLACED, &format!("exams/{EXAM}/results")).await?;
+            let results = declared::list(model, Phase::Ruled, &*list.bytes().await?)?;
             Ok(figures([
                 ("snapshots", snapshots()? - before),
                 ("same_results", results),

@@ -43,7 +43,7 @@ impl Run<'_> {
             earlier_exams,
             ..self.model
         };
-        let (centre, mut csv) = (self.centre, self.model.roster_csv()?);
+        let (centre, mut csv) = (self.centre, self.model.applicants_csv()?);
         let mut names = Vec::new();
         for exam in [EXAM, OTHER_EXAM] {
             let name = format!("{exam}-{earlier_exams}");
@@ -51,14 +51,14 @@ impl Run<'_> {
             csv = csv.replace(exam, &name);
             names.push(name);
         }
-        let (roster, codes) = (
-            centre.cluster.file("roster.csv", csv)?,
+        let (list, codes) = (
+            centre.cluster.file("applicants.csv", csv)?,
             centre.path(&format!("codes-{earlier_exams}.csv")),
         );
         let command = [
             "candidate",
             "import",
-            &roster,
+            &list,
             "--exam",
             &names.join(","),
             "--codes",

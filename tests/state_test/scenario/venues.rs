@@ -51,7 +51,7 @@ impl Run<'_> {
         let layout = Layout::of(model);
         layout.import(centre).await?;
         let sign_ins = self
-            .roster(layout.roster_csv()?, layout.real_candidates())
+            .register(layout.applicants_csv()?, layout.real_candidates())
             .await?;
         let invited = self.step("invite", Invited::all(centre, layout), async |all| {
             Ok(figures([("nodes", all.count())]))

@@ -102,7 +102,7 @@ impl Layout {
     }
 
     /// The list with its seats, and how many people it has. Each venue's first also has the other exam there, whose paper is large.
-    pub(super) fn roster_csv(self) -> Result<(String, u32)> {
+    pub(super) fn applicants_csv(self) -> Result<(String, u32)> {
         let mut csv = String::from("number,name,district,exam,electives,venue,hall,seat\n");
         for venue in 0..self.venues {
             let (district, name) = (self.district(venue), Self::name(venue));

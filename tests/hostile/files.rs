@@ -19,8 +19,8 @@ pub(crate) struct Hostile {
     pub(crate) content: Content,
     /// What is said of it where questions are read.
     pub(crate) of_questions: &'static str,
-    /// What is said of it where a roster is read.
-    pub(crate) of_a_roster: &'static str,
+    /// What is said of it where a list of applicants is read.
+    pub(crate) of_applicants: &'static str,
 }
 
 /// Bytes of a file.
@@ -62,13 +62,13 @@ fn bytes(
     name: &'static str,
     bytes: impl Into<Vec<u8>>,
     of_questions: &'static str,
-    of_a_roster: &'static str,
+    of_applicants: &'static str,
 ) -> Hostile {
     Hostile {
         name,
         content: Content::Bytes(bytes.into()),
         of_questions,
-        of_a_roster,
+        of_applicants,
     }
 }
 
@@ -227,7 +227,7 @@ fn attributes(count: usize) -> String {
 }
 
 fn markup() -> Vec<Hostile> {
-    let no_roster = "line 1";
+    let no_list = "line 1";
     let question = |text: &str| {
         format!(
             "<?xml version=\"1.0\"?><quiz><question type=\"essay\"><name><text>a</text></name><questiontext format=\"html\"><text>{text}</text></questiontext></question></quiz>"
@@ -242,16 +242,11 @@ fn markup() -> Vec<Hostile> {
         laughs()
     );
     vec![
-        bytes(
-            "laughs.xml",
-            format!("{}<quiz>&i;</quiz>", laughs()),
-            "",
-            no_roster,
-        ),
-        bytes("item-laughs.xml", item_laughs, "", no_roster),
-        bytes("outside.xml", outside, "", no_roster),
-        bytes("fetched.xml", fetched, "", no_roster),
-        bytes("deep.xml", deep, "", no_roster),
+        bytes("laughs.xml", format!("{}<quiz>&i;</quiz>", laughs()), "", no_list),
+        bytes("item-laughs.xml", item_laughs, "", no_list),
+        bytes("outside.xml", outside, "", no_list),
+        bytes("fetched.xml", fetched, "", no_list),
+        bytes("deep.xml", deep, "", no_list),
         bytes(
             "wide.xml",
             format!("<?xml version=\"1.0\"?><quiz{attributes}/>"),
@@ -264,7 +259,7 @@ fn markup() -> Vec<Hostile> {
             "cut.xml",
             "<?xml version=\"1.0\"?><quiz><question type=\"essay\"",
             "",
-            no_roster,
+            no_list,
         ),
     ]
 }
@@ -313,7 +308,7 @@ fn large() -> Vec<Hostile> {
         name,
         content: Content::Sparse { head, length: LENGTH },
         of_questions: "at most",
-        of_a_roster: "are taken: split it",
+        of_applicants: "are taken: split it",
     };
     vec![
         large("large.csv", b"number,name,district\n"),

@@ -25,13 +25,22 @@ const PROMISED: Duration = Duration::from_secs(2);
 /// Whatever happens, no longer than this.
 const TIMEOUT: Duration = Duration::from_mins(2);
 
-/// The commands that take files, and whether it is a roster that they read.
+/// The commands that take files, and whether it is a list of applicants that they read.
 const COMMANDS: [(&[&str], bool); 4] = [
     (&["paper", "check", FILE], false),
     (&["paper", "import", FILE, "--title", "Hostile"], false),
-    (&["roster", "preview", FILE], true),
+    (&["candidate", "import", FILE, "--exam", "tet", "--dry-run"], true),
     (
-        &["roster", "import", FILE, "--partial", "--codes", "codes.csv"],
+        &[
+            "candidate",
+            "import",
+            FILE,
+            "--exam",
+            "tet",
+            "--partial",
+            "--codes",
+            "codes.csv",
+        ],
         true,
     ),
 ];
@@ -62,11 +71,12 @@ async fn files_made_to_do_harm_are_refused_soon_in_words_and_leave_nothing() -> 
         .settings(&settings)
         .start()
         .await?;
+    cluster.ctl(&["exam", "create", "tet", "--title", "TET"]).await?;
     let (mut faults, mut slowest_ms) = (Vec::new(), 0);
     for hostile in files::all()? {
         let path = files.join(hostile.name);
         hostile.content.write(&path)?;
-        for (command, is_roster) in COMMANDS {
+        for (command, is_list) in COMMANDS {
             let centre = Centre::before(&cluster).await?;
             let ran = run(&cluster, command, &path, &work, &temporary).await?;
             let grown = centre.grown_kb()?;
@@ -76,7 +86,7 @@ async fn files_made_to_do_harm_are_refused_soon_in_words_and_leave_nothing() -> 
                 ran.milliseconds, ran.kilobytes
             );
             slowest_ms = slowest_ms.max(ran.milliseconds);
-            let found = faults_of(&ran, &hostile, is_roster, grown);
+            let found = faults_of(&ran, &hostile, is_list, grown);
             faults.extend(found.into_iter().map(|fault| format!("{what}: {fault}")));
         }
         fs::remove_file(&path)?;
@@ -98,15 +108,15 @@ async fn files_made_to_do_harm_are_refused_soon_in_words_and_leave_nothing() -> 
     speed::promised("the slowest refusal", Duration::from_millis(slowest_ms), PROMISED)
 }
 
-fn faults_of(ran: &Ran, hostile: &Hostile, is_roster: bool, grown: u64) -> Vec<String> {
+fn faults_of(ran: &Ran, hostile: &Hostile, is_list: bool, grown: u64) -> Vec<String> {
     let mut faults = Vec::new();
     let mut fault = |is_one: bool, what: String| {
         if is_one {
             faults.push(what);
         }
     };
-    let wanted = if is_roster {
-        hostile.of_a_roster
+    let wanted = if is_list {
+        hostile.of_applicants
     } else {
         hostile.of_questions
     };

@@ -11,7 +11,7 @@ pub use acknowledged::{Found, is_answer, look_up};
 pub use closing::{edition_files, signed_root};
 pub use logs::{CentralLog, CentralLogs, central_logs, heads_are_equal, heads_are_equal_at};
 pub use results::{
-    close, merged_attempts_are_what_was_told, published, report_balances, results, scores_are_right, totals,
+    close, merged_attempts_are_what_was_told, report_balances, results, scores_are_right, totals,
 };
 
 use std::{fmt, time::Duration};

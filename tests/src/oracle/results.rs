@@ -1,9 +1,6 @@
 //! What the centre made of the logs: merged attempts, published scores, the reconciliation report.
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    path::PathBuf,
-};
+use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::{Context, ensure};
 use protocol::{
@@ -109,21 +106,6 @@ fn responses_of(value: &Value) -> anyhow::Result<BTreeMap<ItemNo, Response>> {
             Ok((item, serde_json::from_value(entry["response"].clone())?))
         })
         .collect()
-}
-
-/// Has a sitting scored and its results exported; says where the CSV lies.
-pub async fn published(cluster: &Cluster, sitting: SittingId) -> anyhow::Result<PathBuf> {
-    let file = cluster.path("results.csv");
-    let (sitting, out) = (sitting.to_string(), file.to_string_lossy());
-    cluster.ctl(&["result", "score", &sitting]).await?;
-    let export = ["result", "export", &sitting, "--format", "csv", "--out", &out];
-    let output = cluster.ctl_output(&export).await?;
-    ensure!(
-        output.status.success(),
-        "export failed: {}",
-        String::from_utf8_lossy(&output.stderr)
-    );
-    Ok(file)
 }
 
 /// Returns the rows of a closed exam's results, each by its columns' names. `flags` are those of `exam results`.

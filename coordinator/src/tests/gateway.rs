@@ -151,7 +151,7 @@ async fn results_are_exported_and_balance(cluster: &Cluster, digest: Hash) {
     assert_eq!(cluster.run("exam results tet").await, 4, "not closed yet");
     cluster.run_all(&["paper release 1v1", "exam close tet"]).await;
     let rows = steps::results(cluster, "tet").await;
-    let cells = |row: &steps::Row| ["candidate", "total", "max", "status"].map(|name| row[name].clone());
+    let cells = |row: &steps::Row| ["number", "total", "max", "status"].map(|name| row[name].clone());
     assert_eq!(
         rows.iter().map(cells).collect::<Vec<_>>(),
         [["27001", "4", "5", "scored"], ["27002", "", "", "absent"]]

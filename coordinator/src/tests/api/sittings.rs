@@ -139,7 +139,8 @@ async fn recent_lists_leave_out_old_sittings_but_no_open_one() {
                 .eq([1].into_iter().chain(first_past..=205)),
             "{query}"
         );
-        assert_eq!(rows[0].label, "Test (exam tet)");
+        assert_eq!(rows[0].label, "TET: Test");
+        assert_eq!(rows[1].label, format!("PAST: Test (sitting {first_past})"));
         let overview: serde_json::Value = cluster.get(&format!("overview{query}")).await;
         assert_eq!(overview["sittings"], json!(rows));
         assert_eq!(overview["omits_older"], first_past > 2);

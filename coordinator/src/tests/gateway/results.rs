@@ -36,7 +36,7 @@ async fn every_candidate_of_a_sitting_of_many_pieces_gets_a_result() {
     let scored = rows.iter().filter(|row| row["total"] == "4");
     assert!(
         scored
-            .map(|row| row["candidate"].parse::<u32>().unwrap())
+            .map(|row| row["number"].parse::<u32>().unwrap())
             .eq(candidates)
     );
     let report: Reconciliation = cluster.get("sittings/1/reconciliation").await;

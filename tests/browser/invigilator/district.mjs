@@ -76,6 +76,7 @@ export async function ask(node, token, address, body) {
 export async function prepare(device) {
   const rows = Object.values(seats).map(({ candidate, name, seat }) => `${candidate},MUM-${candidate - 698_000},"${name}",Mumbai,${CODE},Ruia College,Hall 3,${seat}`);
   const header = "number,roll,name,district,access_code,venue,hall,seat";
+  // The later exam is in Pune too, because a node checks invigilators' tokens only once it has a sitting.
   const plan = (exam, paper, opens, duration) => ["sitting", "create", "--exam", exam, "--paper", paper, "--title", "Teachers' test",
     "--opens", opens, "--closes", "+3h", "--duration", duration, "--districts", exam === "tet" ? "mumbai" : "all"];
   await ctl("district", "rename", "mumbai", "Mumbai");
@@ -85,8 +86,6 @@ export async function prepare(device) {
     await ctl("paper", "import", file("tet.csv", ["kind,marks,key,stem,a,b", ...[1, 2, 3].map((n) => `choice,1,A,Question ${n} of ${exam}?,x,y`)]), "--title", "Paper I");
   }
   await ctl("candidate", "import", file("halls.csv", [header, ...rows]), "--exam", "tet", "--exam", "later");
-  // Pune's node needs a hall of its own, or it looks at no invigilator's token.
-  await ctl("candidate", "import", file("pune.csv", [header, `700200,PUN-1,Om Rane,pune,${CODE},Modern College,Hall 1,A1`]), "--exam", "later");
   await ctl(...plan("tet", "1v1", "now", "2h"));
   await ctl(...plan("tet", "1v1", "now", "5s"));
   await ctl("candidate", "import", file("short.csv", [`${header},sitting`, `700100,MUM-2100,Anil Gawade,Mumbai,${CODE},Ruia College,Hall 4,A1,${SHORT}`]), "--exam", "tet");

@@ -13,6 +13,7 @@ use tests::{
     crowd::{self, SignIn},
     exam::Exam,
     one_pc::College,
+    oracle,
     portal::sample::ctl,
 };
 use tokio::process::Command;
@@ -159,9 +160,23 @@ async fn as_examiner(cluster: &Cluster, command: &str, typed: &str) -> Result<Va
 /// Everybody hands in, and the test closes by itself. Its examiner is still signed in.
 async fn judge(campaign: &Campaign, sitting: Sitting) -> Result<()> {
     let (memories, cluster) = (campaign.finish(sitting).await?, &campaign.cluster);
-    until("the test has closed by itself", async || {
+    let marks = until("the test has closed by itself", async || {
         as_examiner(cluster, &format!("test marks {TEST}"), "").await
     })
     .await?;
-    campaign.judge(&memories, 1, "").await
+    let counts = oracle::acknowledged_is_there(cluster, &memories, campaign.sitting).await?;
+    oracle::merged_attempts_are_what_was_told(cluster, &memories, campaign.sitting).await?;
+    oracle::report_balances(cluster, campaign.sitting).await?;
+    for (place, (candidate, memory)) in memories.iter().enumerate() {
+        let (row, right) = (&marks[place], campaign.exam.score(&memory.responses()));
+        let total = row["marks"]["total"]
+            .as_str()
+            .and_then(|total| total.parse().ok());
+        ensure!(
+            row["candidate"] == candidate.0 && total == Some(right),
+            "{row}, not {right}"
+        );
+    }
+    println!("{}: {counts}", campaign.name);
+    Ok(())
 }

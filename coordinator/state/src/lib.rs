@@ -32,6 +32,7 @@
 mod engine;
 mod model;
 mod query;
+mod retired;
 mod rules;
 mod state;
 mod storage;

@@ -91,6 +91,8 @@ impl Registry {
     pub(crate) fn index_sitting(&mut self, id: SittingId) {
         let Some(row) = self.sittings.get(&id) else { return };
         let exam = row.sitting.exam();
+        // An adopted sitting was indexed outside any exam.
+        self.sittings_by_exam.remove(&(None, id));
         self.sittings_by_exam.insert((exam, id));
         if exam.is_none_or(|exam| !self.active.retired.contains(&exam)) {
             self.active.sittings.insert(id);

@@ -10,6 +10,7 @@ pub mod bundles;
 mod catalogue;
 mod document_file;
 pub mod drill;
+mod entrants;
 mod erasure;
 mod fetcher;
 mod follower;
@@ -20,7 +21,7 @@ mod import;
 mod lapsed;
 mod listing;
 mod logging;
-mod paged;
+
 mod peer_papers;
 mod readiness;
 mod retired_tests;
@@ -46,9 +47,9 @@ use protocol::{
 use tokio::sync::watch;
 
 pub use catalogue::Catalogue;
+pub use entrants::Paged;
 pub use follower::{Settings, start};
 pub use import::{Age, Origin};
-pub use paged::Paged;
 pub use peer_papers::{LinkedPeers, PeerPapers};
 
 use amendments::Amendments;

@@ -27,7 +27,7 @@ use protocol::{
     zone::Zone,
 };
 
-use super::{document_file::Documents, paged::Paged, retired_tests, stored::Stored};
+use super::{document_file::Documents, entrants::Paged, retired_tests, stored::Stored};
 
 /// A snapshot of everything that this node knows from the centre.
 #[derive(Debug, Clone, Default)]

@@ -275,7 +275,7 @@ fn bind_link(settings: &uplink::Settings, identity: &Identity, time: &DistrictTi
     )?)
 }
 
-/// Starts the background tasks that submit expired attempts, grant the extra time that the roster or the board allows,
+/// Starts the background tasks that submit expired attempts, grant the extra time that the registration or the board allows,
 /// and reopen attempts on the centre's order.
 fn watch_attempts(attempts: &Attempts, settings: &NodeSettings, feed: &Feed, tasks: &Tasks) {
     expiry::start(attempts.clone(), &settings.attempts, tasks);

@@ -22,13 +22,14 @@ mod lapsed;
 mod listing;
 mod logging;
 
+mod old_roster;
 mod peer_papers;
 mod readiness;
 mod retired_tests;
 mod retirement;
 mod stored;
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;
 mod unlocked;
 
 use std::{
@@ -47,7 +48,6 @@ use protocol::{
 use tokio::sync::watch;
 
 pub use catalogue::Catalogue;
-pub use entrants::Paged;
 pub use follower::{Settings, start};
 pub use import::{Age, Origin};
 pub use peer_papers::{LinkedPeers, PeerPapers};
@@ -145,14 +145,15 @@ impl Feed {
             path: feed.clone(),
             source,
         };
-        let (file, documents) = DocumentFile::open(&feed).map_err(failed)?;
+        let (file, mut documents) = DocumentFile::open(&feed).map_err(failed)?;
+        let roster = old_roster::take(&mut documents);
         let former = FormerCandidates::open(&feed).map_err(failed)?;
         let lapsed = Lapsed::open(&feed).map_err(failed)?;
         let amendments = Amendments::open(&feed, &documents).map_err(failed)?;
         let unlocked = Unlocked::open(&feed).map_err(failed)?;
         let left = feed.join("removed");
         let blobs = Blobs::open(&blobs).map_err(|source| FeedError::File { path: blobs, source })?;
-        let disk = Disk {
+        let mut disk = Disk {
             file,
             documents,
             former,
@@ -164,6 +165,11 @@ impl Feed {
             has_left: left.exists(),
             drill: None,
         };
+        if !roster.is_empty()
+            && let Err(error) = disk.drop_roster(&roster)
+        {
+            tracing::warn!(%error, "the old roster stays on the disk until the feed is next rewritten");
+        }
         let catalogue = disk.catalogue(&Catalogue::default());
         let mut notices: Vec<_> = catalogue.papers.values().collect();
         notices.sort_unstable_by_key(|notice| notice.paper);
@@ -253,7 +259,9 @@ impl Feed {
             return self.reconcile(entries, &[]);
         }
         let mut fresh: Vec<Stored> = entries.into_iter().map(Stored::from).collect();
-        fresh.retain(|entry| keep_newer(&mut disk.documents, entry.clone()));
+        fresh.retain(|entry| {
+            !old_roster::covers(entry.key()) && keep_newer(&mut disk.documents, entry.clone())
+        });
         if fresh.is_empty() {
             return Ok(());
         }
@@ -262,7 +270,7 @@ impl Feed {
             .map_err(failed("amendments"))?;
         let before = self.catalogue();
         let catalogue = disk.catalogue(&before);
-        // Persist the former candidates before the roster that lacks them reaches the disk.
+        // Persist the former candidates before the list that lacks them reaches the disk.
         disk.former
             .note(&before, &catalogue, Cause::Change)
             .map_err(failed("left"))?;
@@ -299,7 +307,8 @@ impl Feed {
             gone = gone.len(),
             "the centre does not hold what this node held, as after it was put back from an older copy: what it says now counts"
         );
-        let instead: Vec<Stored> = instead.into_iter().map(Stored::from).collect();
+        let mut instead: Vec<Stored> = instead.into_iter().map(Stored::from).collect();
+        instead.retain(|entry| !old_roster::covers(entry.key()));
         self.rewrite(&mut disk, &instead, &gone)
     }
 

@@ -42,7 +42,7 @@ fn readings(deps: &Deps) -> [(&'static str, i64, &'static str); 18] {
         ("clocks_doubted", value(deps.time.doubts().len()),
             "Coordinators and peers whose clocks contradict district time"),
         ("feed_revision", value(catalogue.revision.0), "How far the feed was followed"),
-        ("candidates_known", value(catalogue.people_count()), "Candidates in the roster"),
+        ("candidates_known", value(catalogue.people_count()), "Candidates on the exams' lists"),
         ("candidates_signed_in", counts.signed_in.into(), "Candidates that signed in at this node"),
         ("attempts_open", counts.open.into(), "Attempts that are open"),
         ("attempts_submitted", counts.submitted.into(), "Attempts that were submitted"),

@@ -141,7 +141,7 @@ fn due(catalogue: &Catalogue, state: &AttemptState, now: Instant) -> Vec<Event> 
         return Vec::new();
     };
     let candidate = catalogue
-        .listed(sitting.exam(), candidate)
+        .listed(sitting, candidate)
         .map(|one| one.candidate)
         .or_else(|| catalogue.former_candidates.get(&candidate));
     decide_board_time(

@@ -1,6 +1,6 @@
-//! Decides which candidates may sit a sitting at this node. The roster or the exam's list decides, but **a candidate
-//! who has begun an exam keeps it**, with its answers and its receipt. That holds even if the roster later drops them
-//! or moves them to another batch or site, and even if the centre was restored from a backup that lacks the sitting.
+//! Decides which candidates may sit a sitting at this node. The exam's list decides, but **a candidate who has begun
+//! an exam keeps it**, with its answers and its receipt. That holds even if the list later drops them or moves them to
+//! another sitting or site, and even if the centre was restored from a backup that lacks the sitting.
 //! Only simulated candidates sit a drill, and they sit nothing else.
 
 use std::collections::BTreeSet;
@@ -64,18 +64,19 @@ pub fn is_theirs(
             }))
 }
 
-/// Returns whether this node may still have to serve a candidate who left its roster. While their sitting runs, they
-/// may have begun it at another node whose records have not arrived.
+/// Returns whether this node may still have to serve a candidate who left its lists. While an exam runs, they may
+/// have begun it at another node whose records have not arrived. Somebody with a batch comes from an old roster, and
+/// was in no exam.
 pub fn is_needed(catalogue: &Catalogue, table: &AttemptTable, former: &Candidate, now: Instant) -> bool {
     catalogue.sittings.values().any(|sitting| {
         let is_running = (sitting.opens..sitting.closes.plus_ms(OVERRUN_MS)).contains(&now);
-        (is_running && (sitting.exam_name().is_some() || sitting.includes(former.district, &former.batch)))
+        (is_running && sitting.exam_name().is_some() && former.batch.is_empty())
             || table.has_begun(key(sitting.id, former.id))
     })
 }
 
-/// A cheap pre-filter: if it returns `false`, so does [`is_theirs`]. It decodes no roster page, so call it first when
-/// iterating over earlier years' candidates.
+/// A cheap pre-filter: if it returns `false`, so does [`is_theirs`]. It decodes no page, so call it first when
+/// iterating over many candidates.
 pub fn may_be_theirs(
     catalogue: &Catalogue,
     table: &AttemptTable,
@@ -83,10 +84,7 @@ pub fn may_be_theirs(
     id: CandidateId,
 ) -> bool {
     sitting.id.is_drill()
-        || catalogue.candidates.may_be_of_batch(id, &sitting.batch)
-        || sitting
-            .exam()
-            .is_some_and(|exam| catalogue.is_listed(Some(exam), id))
+        || sitting.exam().is_some_and(|exam| catalogue.is_listed(exam, id))
         || table.has_begun(key(sitting.id, id))
 }
 

@@ -28,7 +28,7 @@ impl Placement {
     /// Applies the hall's corrections to the registration of `person`. If `sitting` is a reserve sitting, the
     /// corrections of the sitting that it replaces apply.
     pub fn of(catalogue: &Catalogue, table: &AttemptTable, sitting: &Sitting, person: &Candidate) -> Self {
-        let listing = catalogue.listing(sitting.exam(), person);
+        let listing = catalogue.listing(sitting, person);
         let entries = table.corrections(AttemptKey {
             sitting: catalogue.original_of(sitting.id),
             candidate: person.id,

@@ -12,7 +12,9 @@ mod start;
 mod submit;
 
 pub use carried::compare_answers;
-pub use extend::{ExtendRefusal, MINUTES_MAX, MoreTime, decide_board_time, decide_extension, due_by_roster};
+pub use extend::{
+    ExtendRefusal, MINUTES_MAX, MoreTime, decide_board_time, decide_extension, due_by_registration,
+};
 pub use lock::{LockCheck, LockVerdict, decide_lock, decide_page_left};
 pub use reopen::{ReopenRefusal, decide_reopening, is_order_due, undo_what_is_ahead};
 pub use save::{AnswerRefusal, AnswerRequest, Decision, SaveRefusal, Sender, Verdict, decide_answers};

@@ -51,7 +51,7 @@ pub struct Slot {
 
 type Shard = RwLock<HashMap<AttemptKey, Arc<Slot>, BuildHasherDefault<KeyHasher>>>;
 
-/// A cheap hasher for an attempt's sitting and candidate numbers. They come from the roster and not from the client, so
+/// A cheap hasher for an attempt's sitting and candidate numbers. They come from the feed and not from the client, so
 /// an attacker cannot choose them to collide.
 #[derive(Debug, Default)]
 struct KeyHasher(u64);

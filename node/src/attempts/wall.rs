@@ -21,12 +21,8 @@ pub fn test_of(catalogue: &Catalogue, sitting: &Sitting) -> Option<ExamId> {
 /// Returns whether only examiners' tests list this candidate. Somebody on no list counts if they began such a test,
 /// because they can still sign in after they were removed or the test has retired.
 pub fn is_only_in_tests(catalogue: &Catalogue, table: &AttemptTable, id: CandidateId) -> bool {
-    let mut lists = catalogue
-        .lists()
-        .filter(|list| catalogue.is_listed(*list, id))
-        .peekable();
-    if lists.peek().is_some() {
-        return lists.all(|list| list.is_some_and(|exam| is_walled(catalogue, exam)));
+    if catalogue.knows(id) {
+        return catalogue.exams_of(id).all(|exam| is_walled(catalogue, exam));
     }
     catalogue.sittings.values().any(|sitting| {
         let key = AttemptKey {

@@ -8,8 +8,8 @@ use std::{
 
 use protocol::{
     amendment::{Amendment, Replacement},
-    choices::{Choices, ElectiveItems},
-    exam::{Entrant, ExamId},
+    choices::ElectiveItems,
+    exam::ExamId,
     feed::{
         Directory, District, Document, DocumentKey, FormerTokenKey, NodeEntry, PaperNotice, Reopening,
         TestNotice,
@@ -19,7 +19,6 @@ use protocol::{
     hash::Hash,
     ids::{CandidateId, NodeId, PaperRef, Revision, SittingId},
     lock::ExamLock,
-    needs::Needs,
     roster::Candidate,
     site::SiteInfo,
     sitting::Sitting,
@@ -27,14 +26,14 @@ use protocol::{
     zone::Zone,
 };
 
-use super::{document_file::Documents, entrants::Paged, retired_tests, stored::Stored};
+use super::{document_file::Documents, entrants::Entrants, retired_tests, stored::Stored};
 
 /// A snapshot of everything that this node knows from the centre.
 #[derive(Debug, Clone, Default)]
 pub struct Catalogue {
     /// The district and its keys. `None` until the first feed arrives, and after this node was removed.
     pub district: Option<District>,
-    /// The site that this node serves; `None` until the centre's upgrade to 0.5 is finished.
+    /// The site that this node serves; `None` until its document arrives.
     pub site: Option<SiteInfo>,
     /// The earlier keys under which candidates' tokens are still accepted. Secret: never log them.
     pub former_keys: Vec<FormerTokenKey>,
@@ -43,29 +42,21 @@ pub struct Catalogue {
     pub directory: Directory,
     /// The installation's time zone.
     pub zone: Zone,
-    /// The roster: the district's candidates for sittings that admit a whole batch rather than an exam's list. It is
-    /// empty at a venue's own nodes. It is shared between catalogues, because it is large and seldom changes.
-    pub candidates: Arc<Paged<Candidate>>,
-    /// The site's candidates who are registered for each exam. [`Self::listing`] reads both this and `candidates`.
-    pub entrants: BTreeMap<ExamId, Arc<Paged<Entrant>>>,
+    /// The site's candidates who are registered for each exam. A list is shared between catalogues,
+    /// because it is large and seldom changes.
+    pub entrants: BTreeMap<ExamId, Arc<Entrants>>,
     /// Each exam's title as candidates see it.
     pub exam_titles: HashMap<ExamId, String>,
     /// The exams that are tests. Read by [`Self::test`].
     pub tests: HashMap<ExamId, TestNotice>,
     /// The lockdown settings of the exams that require a locked-down computer, or did earlier.
     pub locks: HashMap<ExamId, ExamLock>,
-    /// The candidates who were on the roster or in an exam, and are now on no list. See
+    /// The candidates who were in an exam, and are now on no list. See
     /// [`crate::attempts::eligibility`].
     pub former_candidates: Arc<HashMap<CandidateId, Candidate>>,
-    /// The accessibility needs other than extra time, for roster candidates who have any. Personal data: never log it.
-    pub needs: Arc<Paged<Needs>>,
-    /// The seats of the roster candidates who have a hall or a seat.
-    pub seats: Arc<Paged<Seat>>,
-    /// The last seats of candidates who have left an exam's list or the roster (`None`), so that they stay in their
+    /// The last seats of candidates who have left an exam's list, so that they stay in their
     /// hall during an exam. They are lost when this node restarts.
-    pub former_seats: Arc<HashMap<(Option<ExamId>, CandidateId), Seat>>,
-    /// The choices of the roster candidates who chose a medium or electives.
-    pub choices: Arc<Paged<Choices>>,
+    pub former_seats: Arc<HashMap<(ExamId, CandidateId), Seat>>,
     /// The index of halls, which [`Self::halls`] builds on first use.
     pub hall_index: Arc<OnceLock<Halls>>,
     /// The site's sittings, with the board's amendments applied to their windows.
@@ -88,8 +79,7 @@ pub struct Catalogue {
     pub languages: HashMap<PaperRef, Vec<String>>,
     /// The keys of released papers. Secret: never log them.
     pub releases: HashMap<PaperRef, [u8; 32]>,
-    /// What this node must have to serve each sitting (hashes of data, and a program version), if the centre has sent
-    /// that.
+    /// The hashes of the data that this node must have to serve each sitting, if the centre has sent them.
     pub gates: BTreeMap<SittingId, SittingGate>,
     /// Each paper's check value, a commitment by which its key is verified.
     pub checks: HashMap<PaperRef, Hash>,
@@ -119,20 +109,15 @@ pub struct Catalogue {
     pub revisions_sum: u64,
 }
 
-/// Each hall with its candidates in ascending order, keyed by the exam whose list seats them there. The key `None` is
-/// the roster.
-pub(super) type Halls = BTreeMap<HallId, (Hall, HashMap<Option<ExamId>, Vec<CandidateId>>)>;
+/// Each hall with its candidates in ascending order, keyed by the exam whose list seats them there.
+pub(super) type Halls = BTreeMap<HallId, (Hall, HashMap<ExamId, Vec<CandidateId>>)>;
 
 pub(super) type CacheKey = (Revision, u64, u64);
 
 impl Catalogue {
-    /// Builds the catalogue from `documents`. Each kind of page that has not changed is shared with `before`.
+    /// Builds the catalogue from `documents`. Each list that has not changed is shared with `before`.
     pub(super) fn of(documents: &Documents, before: &Self, revision: Revision) -> Self {
         let mut catalogue = Self {
-            candidates: before.candidates.updated(documents, DocumentKey::Roster),
-            needs: before.needs.updated(documents, DocumentKey::Needs),
-            seats: before.seats.updated(documents, DocumentKey::Seats),
-            choices: before.choices.updated(documents, DocumentKey::Choices),
             entrants: before.updated_entrants(documents),
             revision,
             revisions_sum: documents
@@ -201,13 +186,12 @@ impl Catalogue {
     }
 
     /// Leaves out retired tests, because their pages no longer get a person's new access code.
-    fn updated_entrants(&self, documents: &Documents) -> BTreeMap<ExamId, Arc<Paged<Entrant>>> {
+    fn updated_entrants(&self, documents: &Documents) -> BTreeMap<ExamId, Arc<Entrants>> {
         let (mut all, retired) = (BTreeMap::new(), retired_tests::keys(documents));
         for key in documents.keys().filter(|key| !retired.contains(*key)) {
             if let DocumentKey::Entrants(exam, _) = *key {
                 let held = || self.entrants.get(&exam).cloned().unwrap_or_default();
-                all.entry(exam)
-                    .or_insert_with(|| held().updated(documents, |page| DocumentKey::Entrants(exam, page)));
+                all.entry(exam).or_insert_with(|| held().updated(documents, exam));
             }
         }
         all

@@ -1,5 +1,5 @@
 //! Adds a drill to the catalogue: a sitting, a paper without text and some candidates, all derived from the drill's few
-//! parameters. So every node derives the same data, and none of it appears in a roster or a list at the centre. Pure.
+//! parameters. So every node derives the same data, and none of it appears in a list at the centre. Pure.
 
 use protocol::{
     feed::PaperNotice,

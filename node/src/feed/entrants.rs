@@ -1,33 +1,22 @@
-//! Looks candidates up in the feed's pages: roster, accessibility needs, seats, choices, and each exam's list. It
-//! copies no row, and decodes a page only when one of its rows is read.
+//! Looks candidates up in the pages of an exam's list. It copies no row, and decodes a page only when one of its rows
+//! is read.
 
-use std::{marker::PhantomData, sync::Arc};
+use std::sync::Arc;
 
 use protocol::{
-    choices::Choices,
-    exam::Entrant,
-    feed::{Document, DocumentKey},
-    hall::Seat,
+    exam::{Entrant, ExamId},
+    feed::{Document, DocumentKey, FeedEntry},
     ids::CandidateId,
-    needs::Needs,
-    roster::Candidate,
 };
 
 use super::{document_file::Documents, stored::Stored};
 
-/// The data that one kind of page has for a candidate.
-pub trait Row: 'static {
-    /// Returns the row with index `row`, or `None` if `page` is of another kind or shorter.
-    fn at(page: &Document, row: usize) -> Option<&Self>;
-}
-
-/// All pages of one kind, as a map by candidate.
-#[derive(Debug)]
-pub struct Paged<T> {
+/// All pages of one exam's list, as a map by candidate.
+#[derive(Debug, Default)]
+pub struct Entrants {
     pages: Vec<Stored>,
     /// The rows' positions, sorted by candidate. If a candidate is on two pages, the later page wins.
     index: Vec<Position>,
-    rows: PhantomData<T>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -37,25 +26,11 @@ struct Position {
     row: u32,
 }
 
-impl<T> Default for Paged<T> {
-    fn default() -> Self {
-        Self {
-            pages: Vec::new(),
-            index: Vec::new(),
-            rows: PhantomData,
-        }
-    }
-}
-
-impl<T: Row> Paged<T> {
-    /// Builds the map from the pages in `documents`, where `key` maps a page number to its document key. Returns `self`
-    /// if no page has changed.
-    pub(super) fn updated(
-        self: &Arc<Self>,
-        documents: &Documents,
-        key: impl Fn(u32) -> DocumentKey,
-    ) -> Arc<Self> {
-        let pages = documents.range(key(0)..=key(u32::MAX)).map(|(_, page)| page);
+impl Entrants {
+    /// Builds the map from the pages of `exam` in `documents`. Returns `self` if no page has changed.
+    pub(super) fn updated(self: &Arc<Self>, documents: &Documents, exam: ExamId) -> Arc<Self> {
+        let keys = DocumentKey::Entrants(exam, 0)..=DocumentKey::Entrants(exam, u32::MAX);
+        let pages = documents.range(keys).map(|(_, page)| page);
         if pages.clone().eq(&self.pages) {
             return Arc::clone(self);
         }
@@ -68,38 +43,26 @@ impl<T: Row> Paged<T> {
         );
         index.sort_unstable_by_key(|at| (at.id, std::cmp::Reverse((at.page, at.row))));
         index.dedup_by_key(|at| at.id);
-        Arc::new(Self {
-            pages,
-            index,
-            rows: PhantomData,
-        })
+        Arc::new(Self { pages, index })
     }
 
     /// Returns the candidate's row. Its page stays decoded afterwards.
-    pub fn get(&self, id: &CandidateId) -> Option<&T> {
-        self.row(self.position(*id)?)
+    pub fn get(&self, id: CandidateId) -> Option<&Entrant> {
+        let at = self.position(id)?;
+        rows(self.pages[at.page as usize].entry()).get(at.row as usize)
     }
 
     /// Returns whether the candidate has a row. Decodes no page.
-    pub fn contains_key(&self, id: &CandidateId) -> bool {
-        self.position(*id).is_some()
-    }
-
-    pub fn len(&self) -> usize {
-        self.index.len()
-    }
-
-    pub fn is_empty(&self) -> bool {
-        self.index.is_empty()
+    pub fn contains(&self, id: CandidateId) -> bool {
+        self.position(id).is_some()
     }
 
     /// Visits every row without leaving pages decoded. It is too slow to call on every request or timer tick.
-    pub fn scan(&self, mut visit: impl FnMut(CandidateId, &T)) {
+    pub fn scan(&self, mut visit: impl FnMut(&Entrant)) {
         for (number, page) in (0..).zip(&self.pages) {
-            let entry = page.peek();
-            for at in positions(number, page).filter(|at| self.counts(*at)) {
-                if let Some(row) = T::at(&entry.document, at.row as usize) {
-                    visit(at.id, row);
+            for (at, row) in positions(number, page).zip(rows(&page.peek())) {
+                if self.position(at.id) == Some(at) {
+                    visit(row);
                 }
             }
         }
@@ -117,40 +80,19 @@ impl<T: Row> Paged<T> {
         changed
             .flat_map(|(_, page)| page.ids())
             .copied()
-            .filter(|id| !later.contains_key(id))
+            .filter(|id| !later.contains(*id))
     }
 
     fn position(&self, id: CandidateId) -> Option<Position> {
         let found = self.index.binary_search_by_key(&id, |at| at.id);
         found.ok().map(|found| self.index[found])
     }
-
-    fn counts(&self, at: Position) -> bool {
-        self.position(at.id) == Some(at)
-    }
-
-    fn row(&self, at: Position) -> Option<&T> {
-        T::at(&self.pages[at.page as usize].entry().document, at.row as usize)
-    }
 }
 
-impl Paged<Candidate> {
-    /// Returns the candidates of `batch`, or all candidates if `batch` is empty.
-    pub fn of_batch(&self, batch: &str) -> impl Iterator<Item = &Candidate> {
-        (0..)
-            .zip(&self.pages)
-            .filter(|(_, page)| page.has_batch(batch))
-            .flat_map(|(number, page)| positions(number, page))
-            .filter(|at| self.counts(*at))
-            .filter_map(|at| self.row(at))
-            .filter(move |one| batch.is_empty() || one.batch == batch)
-    }
-
-    /// A cheap pre-filter for [`Self::of_batch`]: `false` means that the candidate is certainly not in `batch`. Decodes
-    /// no page.
-    pub fn may_be_of_batch(&self, id: CandidateId, batch: &str) -> bool {
-        self.position(id)
-            .is_some_and(|at| self.pages[at.page as usize].has_batch(batch))
+fn rows(page: &FeedEntry) -> &[Entrant] {
+    match &page.document {
+        Document::Entrants(page) => &page.entrants,
+        _ => &[],
     }
 }
 
@@ -160,61 +102,4 @@ fn positions(number: u32, page: &Stored) -> impl Iterator<Item = Position> {
         page: number,
         row,
     })
-}
-
-#[cfg(test)]
-impl<T: Row> std::ops::Index<&CandidateId> for Paged<T> {
-    type Output = T;
-
-    fn index(&self, id: &CandidateId) -> &T {
-        self.get(id).unwrap()
-    }
-}
-
-impl Row for Candidate {
-    fn at(page: &Document, row: usize) -> Option<&Self> {
-        let Document::Roster(page) = page else { return None };
-        page.candidates.get(row)
-    }
-}
-
-impl Row for Entrant {
-    fn at(page: &Document, row: usize) -> Option<&Self> {
-        let Document::Entrants(page) = page else {
-            return None;
-        };
-        page.entrants.get(row)
-    }
-}
-
-impl Row for Needs {
-    fn at(page: &Document, row: usize) -> Option<&Self> {
-        let Document::Needs(page) = page else { return None };
-        page.candidates.get(row).map(|(_, value)| value)
-    }
-}
-
-impl Row for Seat {
-    fn at(page: &Document, row: usize) -> Option<&Self> {
-        let Document::Seats(page) = page else { return None };
-        page.candidates.get(row).map(|(_, value)| value)
-    }
-}
-
-impl Row for Choices {
-    fn at(page: &Document, row: usize) -> Option<&Self> {
-        let Document::Choices(page) = page else {
-            return None;
-        };
-        page.candidates.get(row).map(|(_, value)| value)
-    }
-}
-
-#[cfg(test)]
-impl<const N: usize> From<[(CandidateId, Candidate); N]> for Paged<Candidate> {
-    fn from(rows: [(CandidateId, Candidate); N]) -> Self {
-        let page = Stored::from(super::tests::page(1, rows.map(|(_, one)| one).into()));
-        Arc::into_inner(Arc::new(Self::default()).updated(&[(page.key(), page)].into(), DocumentKey::Roster))
-            .unwrap()
-    }
 }

@@ -279,34 +279,32 @@ async fn store(feed: &Feed, batch: &mut Batch, as_of: Option<Instant>) -> Result
 
 #[cfg(test)]
 mod tests {
-    use protocol::ids::CandidateId;
-
     use super::*;
     use crate::feed::{
         Age, Origin,
-        tests::{candidate, page},
+        tests::{candidate, name_of, page},
     };
 
     #[tokio::test]
     async fn what_was_on_the_line_before_an_import_does_not_undo_it() {
         let directory = tempfile::tempdir().unwrap();
         let feed = Feed::open(directory.path()).unwrap();
-        let roster = |revision, name| vec![page(revision, vec![candidate(1, name)])];
-        let name = || feed.catalogue().candidates[&CandidateId(1)].name.clone();
+        let list = |revision, name| vec![page(revision, vec![candidate(1, name)])];
+        let name = || name_of(&feed, 1);
         let origin = Origin {
             made: Instant(20_000),
             revision: Revision(3),
         };
         let mut slow = Batch::beside(&[], *feed.imports());
-        slow.instead = roster(2, "Asha");
-        feed.import(origin, roster(3, "Aasha"), origin.made).unwrap();
+        slow.instead = list(2, "Asha");
+        feed.import(origin, list(3, "Aasha"), origin.made).unwrap();
         let stored = store(&feed, &mut slow, Some(Instant(10_000))).await;
         assert!(matches!(stored, Err(FollowError::Overtaken)));
         assert_eq!(name(), "Aasha");
 
         // A stream that was opened after the import is accepted, and makes the bundle outdated.
         let mut next = Batch::beside(&feed.held(), *feed.imports());
-        next.instead = roster(2, "Asha");
+        next.instead = list(2, "Asha");
         store(&feed, &mut next, Some(Instant(30_000))).await.unwrap();
         assert_eq!(name(), "Asha");
         assert_eq!(feed.age_of(origin, Instant(40_000)), Age::Outdated);

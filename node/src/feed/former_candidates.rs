@@ -1,4 +1,4 @@
-//! Stores the last known rows of candidates who have left this site's roster and exams. A candidate who is sitting an
+//! Stores the last known rows of candidates who have left this site's exams. A candidate who is sitting an
 //! exam at that moment must stay known until it is over, even after a restart without the WAN. Used by [`super::Feed`].
 //! [`crate::attempts::eligibility`] decides what they may still do.
 
@@ -25,8 +25,8 @@ const LOST_FILE: &str = "left-by-restore";
 pub(super) struct FormerCandidates {
     path: PathBuf,
     candidates: Arc<HashMap<CandidateId, Candidate>>,
-    /// The candidates who disappeared because the centre was restored from a backup. They are stored in a separate
-    /// file, because older versions must be able to read the main one.
+    /// The candidates who disappeared because the centre was restored from a backup. They are stored in
+    /// [`LOST_FILE`].
     lost: BTreeSet<CandidateId>,
 }
 
@@ -79,6 +79,13 @@ impl FormerCandidates {
         self.write()
     }
 
+    /// Records further former candidates, as many as there is room for. Durable on return.
+    pub(super) fn extend(&mut self, more: impl Iterator<Item = Candidate>) -> io::Result<()> {
+        let room = LEFT_MAX.saturating_sub(self.candidates.len());
+        Arc::make_mut(&mut self.candidates).extend(more.take(room).map(|one| (one.id, one)));
+        self.write()
+    }
+
     /// Returns the former candidates whom the board removed or moved, as opposed to those lost in a restore.
     pub(super) fn erasable(&self) -> impl Iterator<Item = &Candidate> {
         self.candidates
@@ -110,7 +117,7 @@ impl FormerCandidates {
 fn read<T: DeserializeOwned + Default>(path: &Path) -> io::Result<T> {
     match std::fs::read(path) {
         Ok(bytes) => Ok(codec::decode_large(&bytes).unwrap_or_else(|error| {
-            tracing::error!(path = %path.display(), %error, "who left the roster in the middle of an exam cannot be read");
+            tracing::error!(path = %path.display(), %error, "who left an exam's list in the middle of an exam cannot be read");
             T::default()
         })),
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(T::default()),

@@ -1,5 +1,5 @@
-//! The assignment of candidates to halls. The roster and each exam's list seat their candidates independently, so one
-//! person may have a different hall for each of their exams.
+//! The assignment of candidates to halls. Each exam's list seats its candidates independently, so one person
+//! may have a different hall for each of their exams.
 
 use std::{collections::HashMap, sync::Arc};
 
@@ -16,28 +16,19 @@ impl Catalogue {
     /// Carries over from `before`, the previous catalogue, what no document contains: the former seats and the hall
     /// index. Rebuilding the index may take a second.
     pub(super) fn inherit(&mut self, before: &Self) {
-        if self.shares_lists(before)
-            && Arc::ptr_eq(&self.former_candidates, &before.former_candidates)
-            && Arc::ptr_eq(&self.seats, &before.seats)
-        {
+        if self.shares_lists(before) && Arc::ptr_eq(&self.former_candidates, &before.former_candidates) {
             self.former_seats = Arc::clone(&before.former_seats);
             self.hall_index = Arc::clone(&before.hall_index);
             return;
         }
         let left = before.missing_from(self).into_iter().map(|(exam, id)| {
-            (
-                (exam, id),
-                before
-                    .listed(exam, id)
-                    .and_then(|one| one.seat)
-                    .cloned()
-                    .unwrap_or_default(),
-            )
+            let seat = before.entrant(exam, id).map_or_default(|one| one.seat.clone());
+            ((exam, id), seat)
         });
         let earlier = before.former_seats.iter().map(|(key, seat)| (*key, seat.clone()));
         // The results of `knows` are cached, because it searches every list and one candidate can leave many lists.
         let mut is_known = HashMap::new();
-        let mut is_gone = |&(exam, id): &(Option<ExamId>, CandidateId)| {
+        let mut is_gone = |&(exam, id): &(ExamId, CandidateId)| {
             !self.is_listed(exam, id)
                 && (self.former_candidates.contains_key(&id)
                     || *is_known.entry(id).or_insert_with(|| self.knows(id)))
@@ -52,21 +43,13 @@ impl Catalogue {
     /// Returns the index of halls, building it on first use. Candidates without a seat are in the default hall.
     pub fn halls(&self) -> &Halls {
         self.hall_index.get_or_init(|| {
-            let mut halls = HashMap::<Hall, HashMap<Option<ExamId>, Vec<CandidateId>>>::new();
+            let mut halls = HashMap::<Hall, HashMap<ExamId, Vec<CandidateId>>>::new();
             let mut add = |exam, id, hall: &Hall| match halls.get_mut(hall) {
                 Some(lists) => lists.entry(exam).or_default().push(id),
                 None => drop(halls.insert(hall.clone(), [(exam, vec![id])].into())),
             };
-            self.seats.scan(|id, seat| {
-                if self.candidates.contains_key(&id) {
-                    add(None, id, &seat.hall);
-                }
-            });
-            for id in self.candidates.ids().filter(|id| !self.seats.contains_key(id)) {
-                add(None, id, &Hall::default());
-            }
             for (exam, entrants) in &self.entrants {
-                entrants.scan(|id, one| add(Some(*exam), id, &one.seat.hall));
+                entrants.scan(|one| add(*exam, one.candidate.id, &one.seat.hall));
             }
             for ((exam, id), seat) in self.former_seats.iter() {
                 add(*exam, *id, &seat.hall);
@@ -74,11 +57,11 @@ impl Catalogue {
             // After a restart it is unknown which list a former candidate left, so add them to the default hall of
             // every list.
             for id in self.former_candidates.keys().filter(|id| !self.knows(**id)) {
-                if self
-                    .lists()
-                    .all(|exam| !self.former_seats.contains_key(&(exam, *id)))
-                {
-                    self.lists().for_each(|exam| add(exam, *id, &Hall::default()));
+                let mut exams = self.entrants.keys();
+                if exams.all(|exam| !self.former_seats.contains_key(&(*exam, *id))) {
+                    self.entrants
+                        .keys()
+                        .for_each(|exam| add(*exam, *id, &Hall::default()));
                 }
             }
             let sorted = halls.into_iter().map(|(hall, mut lists)| {
@@ -91,16 +74,16 @@ impl Catalogue {
         })
     }
 
-    /// Returns the candidates seated in `hall` by the list of the sitting's exam, or by the roster if it has no exam.
-    /// This includes the candidates of that list's other sittings.
+    /// Returns the candidates seated in `hall` by the list of the sitting's exam. This includes the candidates of
+    /// the exam's other sittings.
     pub fn members(&self, hall: HallId, sitting: SittingId) -> &[CandidateId] {
         let exam = self.sittings.get(&sitting).and_then(Sitting::exam);
-        let members = self.halls().get(&hall).and_then(|(_, lists)| lists.get(&exam));
+        let members = self.halls().get(&hall).and_then(|(_, lists)| lists.get(&exam?));
         members.map_or(&[], Vec::as_slice)
     }
 
-    /// Returns whether the roster or any exam's list seats the candidate in `hall`. The hall's invigilators may then
-    /// see the candidate.
+    /// Returns whether any exam's list seats the candidate in `hall`. The hall's invigilators may then see
+    /// the candidate.
     pub fn is_in_hall(&self, hall: HallId, candidate: CandidateId) -> bool {
         let mut lists = self
             .halls()

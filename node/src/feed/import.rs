@@ -12,7 +12,7 @@ use std::{
 use bytes::Bytes;
 use protocol::{feed::DocumentKey, hash::Hash, ids::Revision, time::Instant};
 
-use super::{Disk, Feed, FeedError, Stored, as_of::AsOf, retired_tests, retirement};
+use super::{Disk, Feed, FeedError, Stored, as_of::AsOf, old_roster, retired_tests, retirement};
 
 /// Two timestamps from the centre that are closer than this cannot be ordered, because coordinators' clocks differ and
 /// each may lag a little.
@@ -71,6 +71,7 @@ impl Feed {
         now: Instant,
     ) -> Result<(Age, usize), FeedError> {
         let mut entries: Vec<Stored> = entries.into_iter().map(Into::into).collect();
+        entries.retain(|entry| !old_roster::covers(entry.key()));
         let mut imports = self.imports();
         let mut disk = self.disk();
         let age = age(bundle, self.catalogue().revision, disk.as_of.get(), now);

@@ -1,6 +1,5 @@
-//! One view of a candidate for both kinds of list: the roster, whose candidates sit by batch, and the list of those
-//! registered for an exam (its entrants). Code that needs a candidate's name, extra time, seat or choices for a sitting
-//! looks them up here, passing [`Sitting::exam`].
+//! Looks candidates up in the exams' lists. Code that needs a candidate's name, extra time, seat or choices for a
+//! sitting finds them here. A drill has no list, and neither has a sitting by batch that an earlier release planned.
 
 use std::sync::Arc;
 
@@ -17,7 +16,7 @@ use protocol::{
 
 use super::Catalogue;
 
-/// A candidate's data in the roster or in one exam's list.
+/// A candidate's data in one exam's list, or what is known of somebody who is not on it.
 #[derive(Debug, Clone, Copy)]
 pub struct Listing<'a> {
     /// The candidate, with the name and extra time from this list.
@@ -29,7 +28,25 @@ pub struct Listing<'a> {
     needs: Option<&'a Needs>,
 }
 
-impl Listing<'_> {
+impl<'a> Listing<'a> {
+    pub fn new(entrant: &'a Entrant) -> Self {
+        Self {
+            candidate: &entrant.candidate,
+            seat: Some(&entrant.seat).filter(|seat| **seat != Seat::default()),
+            choices: &entrant.choices,
+            needs: Some(&entrant.needs),
+        }
+    }
+
+    fn unlisted(candidate: &'a Candidate, seat: Option<&'a Seat>) -> Self {
+        Self {
+            candidate,
+            seat,
+            choices: Choices::NONE,
+            needs: None,
+        }
+    }
+
     /// Returns all of the candidate's accessibility needs, including extra time.
     pub fn needs(&self) -> Needs {
         let mut needs = self.needs.cloned().unwrap_or_default();
@@ -39,94 +56,76 @@ impl Listing<'_> {
 }
 
 impl Catalogue {
-    fn entrant(&self, exam: ExamId, id: CandidateId) -> Option<&Entrant> {
-        self.entrants.get(&exam)?.get(&id)
+    pub fn entrant(&self, exam: ExamId, id: CandidateId) -> Option<&Entrant> {
+        self.entrants.get(&exam)?.get(id)
     }
 
-    /// Looks up a candidate in `exam`, or in the roster if `exam` is `None`.
-    pub fn listed(&self, exam: Option<ExamId>, id: CandidateId) -> Option<Listing<'_>> {
-        let Some(exam) = exam else {
-            return Some(Listing {
-                candidate: self.candidates.get(&id)?,
-                seat: self.seats.get(&id),
-                choices: self.choices.get(&id).unwrap_or(Choices::NONE),
-                needs: self.needs.get(&id),
-            });
-        };
-        let one = self.entrant(exam, id)?;
-        let seat = Some(&one.seat).filter(|seat| **seat != Seat::default());
-        Some(Listing {
-            candidate: &one.candidate,
-            seat,
-            choices: &one.choices,
-            needs: Some(&one.needs),
+    /// Looks up a candidate in the exam that `sitting` belongs to.
+    pub fn listed(&self, sitting: &Sitting, id: CandidateId) -> Option<Listing<'_>> {
+        self.entrant(sitting.exam()?, id).map(Listing::new)
+    }
+
+    /// Like [`Self::listed`], but falls back to what is still known of a candidate who is not on that list.
+    pub fn listing<'a>(&'a self, sitting: &Sitting, candidate: &'a Candidate) -> Listing<'a> {
+        self.listed(sitting, candidate.id).unwrap_or_else(|| {
+            let seat = sitting
+                .exam()
+                .and_then(|exam| self.former_seats.get(&(exam, candidate.id)));
+            Listing::unlisted(candidate, seat)
         })
     }
 
-    /// Like [`Self::listed`], but falls back to what is still known of a candidate who has left that list.
-    pub fn listing<'a>(&'a self, exam: Option<ExamId>, candidate: &'a Candidate) -> Listing<'a> {
-        self.listed(exam, candidate.id).unwrap_or_else(|| Listing {
-            candidate,
-            seat: self.former_seats.get(&(exam, candidate.id)),
-            choices: Choices::NONE,
-            needs: None,
-        })
+    /// Like [`Self::listing`], for a candidate without a sitting: it reads the first list that has them.
+    pub fn any_listing<'a>(&'a self, candidate: &'a Candidate) -> Listing<'a> {
+        self.any_entrant(candidate.id)
+            .map_or_else(|| Listing::unlisted(candidate, None), Listing::new)
     }
 
-    /// Returns every list: `None` for the roster, and then each exam.
-    pub fn lists(&self) -> impl Iterator<Item = Option<ExamId>> {
-        std::iter::once(None).chain(self.entrants.keys().copied().map(Some))
+    fn any_entrant(&self, id: CandidateId) -> Option<&Entrant> {
+        self.entrants.values().find_map(|all| all.get(id))
     }
 
     /// Returns whether the list of `exam` contains the candidate. Decodes no page.
-    pub fn is_listed(&self, exam: Option<ExamId>, id: CandidateId) -> bool {
-        match exam {
-            Some(exam) => self
-                .entrants
-                .get(&exam)
-                .is_some_and(|entrants| entrants.contains_key(&id)),
-            None => self.candidates.contains_key(&id),
-        }
+    pub fn is_listed(&self, exam: ExamId, id: CandidateId) -> bool {
+        self.entrants.get(&exam).is_some_and(|all| all.contains(id))
     }
 
-    /// Returns whether the roster or any exam's list contains the candidate.
+    /// Returns the exams whose lists contain the candidate. Decodes no page.
+    pub fn exams_of(&self, id: CandidateId) -> impl Iterator<Item = ExamId> {
+        let lists = self.entrants.iter();
+        lists.filter_map(move |(exam, all)| all.contains(id).then_some(*exam))
+    }
+
+    /// Returns whether any exam's list contains the candidate.
     pub fn knows(&self, id: CandidateId) -> bool {
-        self.lists().any(|exam| self.is_listed(exam, id))
+        self.exams_of(id).next().is_some()
     }
 
     /// Looks up a candidate in any list. Their access code is the same in all lists.
     pub fn person(&self, id: CandidateId) -> Option<&Candidate> {
-        self.candidates
-            .get(&id)
-            .or_else(|| Some(&self.entrants.values().find_map(|all| all.get(&id))?.candidate))
+        self.any_entrant(id).map(|one| &one.candidate)
     }
 
     /// Returns the number of distinct people in all lists.
     pub fn people_count(&self) -> usize {
-        let in_exams = self.entrants.values().flat_map(|entrants| entrants.ids());
-        let mut others: Vec<CandidateId> = in_exams.filter(|id| !self.candidates.contains_key(id)).collect();
-        others.sort();
-        others.dedup();
-        self.candidates.len() + others.len()
+        let mut ids: Vec<CandidateId> = self.entrants.values().flat_map(|all| all.ids()).collect();
+        ids.sort();
+        ids.dedup();
+        ids.len()
     }
 
     /// Returns whether `other` shares the same lists, by pointer equality.
     pub(super) fn shares_lists(&self, other: &Self) -> bool {
-        let pages = |catalogue: &Self| catalogue.entrants.values().map(Arc::as_ptr).collect::<Vec<_>>();
-        Arc::ptr_eq(&self.candidates, &other.candidates) && pages(self) == pages(other)
+        let (own, others) = (self.entrants.values(), other.entrants.values());
+        own.map(Arc::as_ptr).eq(others.map(Arc::as_ptr))
     }
 
-    /// Returns the candidates who are on a list here and not on that list in `later`, each with the list's exam (`None`
-    /// for the roster).
-    pub(super) fn missing_from(&self, later: &Self) -> Vec<(Option<ExamId>, CandidateId)> {
-        let mut all: Vec<_> = self
-            .candidates
-            .missing_from(&later.candidates)
-            .map(|id| (None, id))
-            .collect();
+    /// Returns the candidates who are on an exam's list here and not on that list in `later`, each with the exam.
+    pub(super) fn missing_from(&self, later: &Self) -> Vec<(ExamId, CandidateId)> {
+        let mut all = Vec::new();
         for (exam, entrants) in &self.entrants {
             let later = later.entrants.get(exam).cloned().unwrap_or_default();
-            all.extend(entrants.missing_from(&later).map(|id| (Some(*exam), id)));
+            all.extend(entrants.missing_from(&later).map(|id| (*exam, id)));
         }
         all
     }
@@ -135,10 +134,7 @@ impl Catalogue {
     /// must agree with the centre's `Terms::admits`.
     pub fn admits(&self, sitting: &Sitting, id: CandidateId) -> bool {
         let Some(exam) = sitting.exam() else {
-            return self
-                .candidates
-                .get(&id)
-                .is_some_and(|one| sitting.includes(one.district, &one.batch));
+            return false;
         };
         let original = self.original_of(sitting.id);
         let is_resit = self
@@ -153,12 +149,12 @@ impl Catalogue {
 
     /// Returns every candidate whom `sitting` [admits](Self::admits).
     pub fn admitted<'a>(&'a self, sitting: &'a Sitting) -> impl Iterator<Item = &'a Candidate> {
-        let exam = sitting.exam();
-        let entrants = exam.and_then(|exam| self.entrants.get(&exam)).into_iter();
-        let entrants = entrants.flat_map(|all| all.ids().filter_map(|id| Some(&all.get(&id)?.candidate)));
-        self.candidates
-            .of_batch(&sitting.batch)
-            .chain(entrants)
+        let entrants = sitting
+            .exam()
+            .and_then(|exam| self.entrants.get(&exam))
+            .into_iter();
+        entrants
+            .flat_map(|all| all.ids().filter_map(|id| Some(&all.get(id)?.candidate)))
             .filter(|one| self.admits(sitting, one.id))
     }
 

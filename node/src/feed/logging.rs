@@ -12,20 +12,12 @@ pub(super) fn log_change(stored: &Stored) {
         Document::Directory(directory) => {
             tracing::info!(revision, nodes = directory.nodes.len(), "directory changed");
         }
-        Document::Roster(page) => {
-            tracing::info!(
-                revision,
-                page = page.page,
-                candidates = page.candidates.len(),
-                "roster page changed"
-            );
-        }
+        Document::Roster(_) | Document::Needs(_) | Document::Seats(_) | Document::Choices(_) => {}
         Document::Sitting(sitting) | Document::Replacement(sitting, _) => {
             tracing::info!(revision, sitting = %sitting.id, "sitting known");
         }
         Document::Amendment(change) => tracing::info!(revision, sitting = %change.sitting, "sitting changed"),
         Document::TelephoneKey(_) => tracing::info!(revision, "key of telephone codes known"),
-        Document::Choices(page) => tracing::info!(revision, page = page.page, "mediums or electives changed"),
         Document::Paper(notice) | Document::ElectivePaper(notice, _) => {
             tracing::info!(revision, paper = %notice.paper, "paper announced");
         }
@@ -58,8 +50,6 @@ pub(super) fn log_change(stored: &Stored) {
         }
         Document::Zone(zone) => tracing::info!(revision, %zone, "time zone known"),
         Document::HallCodes(_) => tracing::info!(revision, "a hall's code was replaced"),
-        Document::Seats(page) => tracing::info!(revision, page = page.page, "seats changed"),
-        Document::Needs(page) => tracing::info!(revision, page = page.page, "needs changed"),
         Document::Reopenings(_) => tracing::info!(revision, "the centre wants an exam opened again"),
         Document::FormerKeys(_) => {
             tracing::info!(

@@ -96,6 +96,7 @@ pub(super) fn among<'a>(entries: impl IntoIterator<Item = &'a Stored>) -> Option
 mod tests {
     use bytes::Bytes;
     use protocol::{
+        exam::batch_of,
         feed::{FeedEntry, Release},
         hash::Hash,
         ids::{DistrictId, Revision, SittingId},
@@ -126,15 +127,16 @@ mod tests {
             closes: Instant(1),
             duration_ms: 1,
             districts: vec![DistrictId(1)],
-            batch: String::new(),
+            batch: batch_of("tet"),
             order_secret: Hash::ZERO,
         })
     }
 
     fn retired(revision: u64) -> FeedEntry {
-        let mut retired = Retired::default();
-        retired.sittings.insert(SittingId(1));
-        retired.papers.insert(PAPER);
+        let retired = Retired {
+            sittings: [SittingId(1)].into(),
+            papers: [PAPER].into(),
+        };
         at(revision, Document::Retired(retired))
     }
 
@@ -144,9 +146,9 @@ mod tests {
             paper: PAPER,
             key: [7; 32],
         });
-        let roster = page(1, vec![candidate(1, "Asha Kale")]);
+        let list = page(1, vec![candidate(1, "Asha Kale")]);
         feed.store(vec![
-            roster,
+            list,
             announce(2, &SEALED),
             at(3, sitting(1)),
             at(4, release),

@@ -1,9 +1,8 @@
-//! A document as the node keeps it in memory: encoded, and decoded on first use. A roster grows for years, its pages
-//! take four times the memory once decoded, and an exam day reads few of them.
+//! A document as the node keeps it in memory: encoded, and decoded on first use. Pages of entrants take four times
+//! the memory once decoded, and an exam day reads only those of its own exams.
 
 use std::{
     borrow::Cow,
-    collections::BTreeSet,
     sync::{Arc, OnceLock},
 };
 
@@ -21,23 +20,13 @@ struct Inner {
     held: HeldDocument,
     encoded: Box<[u8]>,
     decoded: OnceLock<FeedEntry>,
-    /// The candidate of each row, if the document is a page of candidates.
+    /// The candidate of each row, if the document is a page of entrants.
     ids: Option<Box<[CandidateId]>>,
-    /// The batches that occur on this page, if it is a page of the roster.
-    batches: BTreeSet<String>,
 }
 
 impl From<FeedEntry> for Stored {
     fn from(entry: FeedEntry) -> Self {
-        let mut batches = BTreeSet::new();
         let ids = match &entry.document {
-            Document::Roster(page) => {
-                batches.extend(page.candidates.iter().map(|one| &one.batch));
-                Some(page.candidates.iter().map(|one| one.id).collect())
-            }
-            Document::Needs(page) => Some(ids_of(&page.candidates)),
-            Document::Seats(page) => Some(ids_of(&page.candidates)),
-            Document::Choices(page) => Some(ids_of(&page.candidates)),
             Document::Entrants(page) => Some(page.entrants.iter().map(|one| one.candidate.id).collect()),
             _ => None,
         };
@@ -50,13 +39,8 @@ impl From<FeedEntry> for Stored {
             encoded: encoded.as_slice().into(),
             decoded: OnceLock::new(),
             ids,
-            batches: batches.into_iter().cloned().collect(),
         }))
     }
-}
-
-fn ids_of<T>(rows: &[(CandidateId, T)]) -> Box<[CandidateId]> {
-    rows.iter().map(|(id, _)| *id).collect()
 }
 
 impl Stored {
@@ -89,7 +73,7 @@ impl Stored {
             .map_or_else(|| Cow::Owned(self.decode()), Cow::Borrowed)
     }
 
-    /// Returns the decoded document, or `None` if it is a page of candidates. Use it when iterating over all documents,
+    /// Returns the decoded document, or `None` if it is a page of entrants. Use it when iterating over all documents,
     /// to avoid decoding the pages.
     pub(super) fn unless_page(&self) -> Option<&FeedEntry> {
         self.0.ids.is_none().then(|| self.entry())
@@ -97,11 +81,6 @@ impl Stored {
 
     pub(super) fn ids(&self) -> &[CandidateId] {
         self.0.ids.as_deref().unwrap_or_default()
-    }
-
-    /// Returns whether `batch` occurs on this page. As in a sitting, the empty batch matches everybody.
-    pub(super) fn has_batch(&self, batch: &str) -> bool {
-        batch.is_empty() || self.0.batches.contains(batch)
     }
 
     #[cfg(test)]

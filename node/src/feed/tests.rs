@@ -1,6 +1,7 @@
 //! The feed against a coordinator that speaks the protocol.
 
 mod editions;
+mod old_roster;
 pub(super) mod retired_tests;
 mod shared_line;
 mod years;
@@ -10,9 +11,13 @@ use std::{sync::Arc, time::Duration};
 use daemon::Tasks;
 use link::PeerName;
 use protocol::{
-    feed::{Document, PaperNotice, Release, RosterPage},
+    choices::Choices,
+    exam::{Entrant, EntrantsPage, ExamId, batch_of},
+    feed::{Document, PaperNotice, Release},
+    hall::Seat,
     ids::{CandidateId, DistrictId, PaperId, PaperRef, PaperVersion, SittingId},
     limits::BLOB_CHUNK_BYTES,
+    needs::Needs,
     outline::Outline,
     roster::Candidate,
     sitting::Sitting,
@@ -39,10 +44,29 @@ pub(super) fn candidate(number: u32, name: &str) -> Candidate {
     }
 }
 
+pub(super) fn exam() -> ExamId {
+    ExamId::of("tet")
+}
+
+pub(crate) fn entrant(candidate: Candidate) -> Entrant {
+    Entrant::new(
+        candidate,
+        None,
+        Seat::default(),
+        Choices::default(),
+        Needs::default(),
+    )
+}
+
+pub(super) fn name_of(feed: &Feed, number: u32) -> String {
+    feed.catalogue().person(CandidateId(number)).unwrap().name.clone()
+}
+
 pub(super) fn page(revision: u64, candidates: Vec<Candidate>) -> FeedEntry {
+    let entrants = candidates.into_iter().map(entrant).collect();
     FeedEntry {
         revision: Revision(revision),
-        document: Document::Roster(RosterPage { page: 0, candidates }),
+        document: Document::Entrants(EntrantsPage::new(exam(), 0, entrants)),
     }
 }
 
@@ -109,7 +133,7 @@ async fn what_came_is_served_after_a_restart_with_the_wan_cut() {
     let again = Feed::open(directory.path()).unwrap();
     let catalogue = again.catalogue();
     assert_eq!(catalogue.revision, Revision(4));
-    assert_eq!(catalogue.candidates[&CandidateId(2)].name, "Vikram");
+    assert_eq!(name_of(&again, 2), "Vikram");
     assert_eq!(catalogue.papers[&PAPER].blob, hash);
     assert_eq!(again.blob(hash), Some(blob));
 }
@@ -144,20 +168,17 @@ async fn a_change_replaces_what_it_changes_and_readers_are_told() {
         .await
         .unwrap();
     assert_eq!(feed.catalogue().releases[&PAPER], [9; 32]);
-    assert!(
-        Arc::ptr_eq(&before.candidates, &feed.catalogue().candidates),
-        "the roster did not change"
-    );
+    assert!(before.shares_lists(&feed.catalogue()), "the list did not change");
 
     coordinator.held(|held| held.documents.push(page(3, vec![candidate(2, "Vikram K.")])));
     changes
         .wait_for(|revision| *revision == Revision(3))
         .await
         .unwrap();
-    assert_eq!(feed.catalogue().candidates.len(), 1);
-    assert_eq!(feed.catalogue().candidates[&CandidateId(2)].name, "Vikram K.");
+    assert_eq!(feed.catalogue().people_count(), 1);
+    assert_eq!(name_of(&feed, 2), "Vikram K.");
     assert_eq!(
-        before.candidates.len(),
+        before.people_count(),
         2,
         "who holds an old catalogue keeps it whole"
     );
@@ -184,7 +205,7 @@ async fn the_feed_goes_on_from_its_revision_at_a_coordinator_that_was_restarted(
         .wait_for(|revision| *revision == Revision(2))
         .await
         .unwrap();
-    assert_eq!(feed.catalogue().candidates.len(), 2);
+    assert_eq!(feed.catalogue().people_count(), 2);
     assert!(tasks.stop(Duration::from_secs(5)).await.is_clean());
 }
 
@@ -204,7 +225,7 @@ async fn a_new_node_gets_ahead_on_a_line_that_breaks_off_again_and_again() {
         feed.catalogue().revision == Revision(4)
     })
     .await;
-    assert_eq!(feed.catalogue().candidates.len(), 1);
+    assert_eq!(feed.catalogue().people_count(), 1);
     assert!(tasks.stop(Duration::from_secs(5)).await.is_clean());
 }
 
@@ -214,7 +235,7 @@ fn a_document_that_is_older_than_what_is_held_changes_nothing() {
     let feed = Feed::open(directory.path()).unwrap();
     feed.store(vec![page(5, vec![candidate(1, "new")])]).unwrap();
     feed.store(vec![page(4, vec![candidate(1, "old")])]).unwrap();
-    assert_eq!(feed.catalogue().candidates[&CandidateId(1)].name, "new");
+    assert_eq!(name_of(&feed, 1), "new");
     assert_eq!(feed.catalogue().revision, Revision(5));
 }
 
@@ -232,7 +253,7 @@ async fn a_centre_that_was_put_back_is_followed_and_the_sitting_that_it_lost_is_
             closes: Instant(10),
             duration_ms: 10,
             districts: vec![DistrictId(1)],
-            batch: String::new(),
+            batch: batch_of("tet"),
             order_secret: Hash::ZERO,
         }),
     };
@@ -253,20 +274,14 @@ async fn a_centre_that_was_put_back_is_followed_and_the_sitting_that_it_lost_is_
     ]
     .concat();
     let coordinator = Coordinator::start(&cluster, port, held);
-    until("what the centre says counts", || {
-        feed.catalogue().candidates[&CandidateId(1)].name == "Asha K."
-    })
-    .await;
+    until("what the centre says counts", || name_of(&feed, 1) == "Asha K.").await;
     coordinator.held(|held| held.documents.push(page(31, vec![candidate(1, "Asha Kulkarni")])));
-    until("changes are followed", || {
-        feed.catalogue().candidates[&CandidateId(1)].name == "Asha Kulkarni"
-    })
-    .await;
+    until("changes are followed", || name_of(&feed, 1) == "Asha Kulkarni").await;
     assert!(tasks.stop(Duration::from_secs(5)).await.is_clean());
     for feed in [&feed, &Feed::open(directory.path()).unwrap()] {
         let catalogue = feed.catalogue();
         assert_eq!(catalogue.revision, Revision(31));
-        assert!(!catalogue.candidates.contains_key(&CandidateId(2)));
+        assert!(!catalogue.knows(CandidateId(2)));
         assert!(
             catalogue.former_candidates.contains_key(&CandidateId(2)),
             "they may sit already"
@@ -295,7 +310,7 @@ fn what_somebody_deleted_is_written_anew() {
     }
     feed.put_back().unwrap();
     let again = Feed::open(directory.path()).unwrap();
-    assert_eq!(again.catalogue().candidates.len(), 1);
+    assert_eq!(again.catalogue().people_count(), 1);
     assert_eq!(again.blob(hash), Some(blob));
 }
 
@@ -307,7 +322,7 @@ fn a_document_that_arrives_after_a_newer_one_changes_the_cache_key() {
     let before = feed.catalogue();
     let late = FeedEntry {
         revision: Revision(4),
-        document: Document::ExamTitle(protocol::exam::ExamId(1), "TET".into()),
+        document: Document::ExamTitle(ExamId(1), "TET".into()),
     };
     feed.reconcile(vec![late], &[]).unwrap();
     assert_eq!(feed.catalogue().revision, before.revision);

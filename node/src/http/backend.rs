@@ -270,7 +270,7 @@ pub(super) fn candidate<'a>(
     candidate.ok_or_else(Problem::not_registered)
 }
 
-/// Refuses a token from another district, unless its candidate is on this node's roster or in one of its exams. Answers
+/// Refuses a token from another district, unless its candidate is in one of this node's exams. Answers
 /// saved here would never reach the other district's nodes.
 pub(super) fn check_district(catalogue: &Catalogue, claims: &Claims) -> Result<(), Problem> {
     let is_ours = district(catalogue)?.id == claims.district;

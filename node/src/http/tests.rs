@@ -2,6 +2,7 @@
 
 mod access;
 mod answers_file;
+mod by_batch;
 mod closed;
 mod decided;
 mod devices;

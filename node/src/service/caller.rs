@@ -150,7 +150,7 @@ impl Service {
     /// Returns whether the holder of a code may see `candidate` at all.
     pub(super) fn sees(&self, catalogue: &Catalogue, scope: Scope, candidate: CandidateId) -> bool {
         match scope.test {
-            Some(test) => catalogue.is_listed(Some(test), candidate),
+            Some(test) => catalogue.is_listed(test, candidate),
             None => {
                 placement::is_in_hall(catalogue, self.deps.attempts.table(), scope.hall, candidate)
                     && !wall::is_only_in_tests(catalogue, self.deps.attempts.table(), candidate)

@@ -78,7 +78,7 @@ pub struct ExtendReply {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ExtendedAttempt {
     pub candidate: CandidateId,
-    /// The name in the roster, by which the invigilator checks that it is the right person.
+    /// The registered name, by which the invigilator checks that it is the right person.
     pub name: String,
     pub roll: String,
     pub sitting: SittingId,
@@ -280,7 +280,7 @@ fn request<'a>(
     TimeRequest {
         sitting,
         board: catalogue.amendment(sitting.id).time,
-        extra_permille: catalogue.listing(sitting.exam(), who).candidate.extra_permille,
+        extra_permille: catalogue.listing(sitting, who).candidate.extra_permille,
         entitled: form.entitled,
         amount: if form.add {
             Amount::Added { ms, had_ms }

@@ -4,9 +4,9 @@
 use std::collections::HashSet;
 
 use protocol::{
-    exam::ExamId,
+    exam::{Entrant, ExamId},
     ids::{AttemptKey, CandidateId},
-    needs::{Need, Needs},
+    needs::Needs,
     roster::Candidate,
     sitting::Sitting,
     time::Instant,
@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 use super::{Caller, Service};
 use crate::{
     attempts::{AttemptTable, eligibility},
-    feed::Catalogue,
+    feed::{Catalogue, Listing},
 };
 
 /// How long before their sitting opens a candidate counts as expected. A hall is prepared on the day before.
@@ -27,11 +27,9 @@ const AHEAD_MS: i64 = 24 * 3_600_000;
 pub struct WithNeeds {
     /// The number with which the candidate signs in.
     pub candidate: CandidateId,
-    /// The name in the roster, by which the invigilator checks that it is the right person.
+    /// The registered name, by which the invigilator checks that it is the right person.
     pub name: String,
     pub roll: String,
-    /// The roster's batch, which decides the candidate's sittings.
-    pub batch: String,
     pub needs: Needs,
     /// Extra time in thousandths of the duration.
     pub extra_permille: u16,
@@ -56,9 +54,8 @@ impl Service {
         let (catalogue, attempts) = (self.deps.feed.catalogue(), &self.deps.attempts);
         let now = attempts.when().at;
         let mut all = Vec::new();
-        let mut add = |exam, one: &Candidate, needs: Option<&Needs>| {
-            let mut needs = needs.cloned().unwrap_or_default();
-            needs.extend((one.extra_permille > 0).then_some(Need::Time));
+        let mut add = |exam, entrant: &Entrant| {
+            let (one, needs) = (&entrant.candidate, Listing::new(entrant).needs());
             if !needs.is_empty()
                 && caller
                     .scope()
@@ -68,18 +65,14 @@ impl Service {
                     candidate: one.id,
                     name: one.name.clone(),
                     roll: one.roll.clone(),
-                    batch: one.batch.clone(),
                     needs,
                     extra_permille: one.extra_permille,
                     presence: presence(&catalogue, attempts.table(), exam, one, now),
                 });
             }
         };
-        catalogue
-            .candidates
-            .scan(|id, one| add(None, one, catalogue.needs.get(&id)));
         for (exam, entrants) in &catalogue.entrants {
-            entrants.scan(|_, one| add(Some(*exam), &one.candidate, Some(&one.needs)));
+            entrants.scan(|one| add(*exam, one));
         }
         all.sort_by_key(|one| (one.presence.is_none(), one.presence, one.candidate));
         // Keep only the closest exam of a candidate who is on several lists.
@@ -92,7 +85,7 @@ impl Service {
 fn presence(
     catalogue: &Catalogue,
     table: &AttemptTable,
-    exam: Option<ExamId>,
+    exam: ExamId,
     candidate: &Candidate,
     now: Instant,
 ) -> Option<Presence> {
@@ -112,7 +105,7 @@ fn presence(
         })
     };
     let theirs = catalogue.sittings.values().filter(|sitting| {
-        sitting.exam() == exam
+        sitting.exam() == Some(exam)
             && eligibility::is_theirs(catalogue, table, sitting, candidate)
             && catalogue.stopped(sitting).is_none()
     });

@@ -63,7 +63,8 @@ impl Service {
             );
             reasons.push((ReasonKind::Other, why));
         }
-        reasons.extend(deps.feed.not_ready(env!("CARGO_PKG_VERSION"), deps.time.now()));
+        let unmet = deps.feed.not_ready(deps.time.now());
+        reasons.extend(unmet.into_iter().map(of(ReasonKind::Other)));
         reasons.extend(self.peer_reason(&catalogue).map(of(ReasonKind::Peer)));
         reasons.extend(clock_reason(&deps.time).map(of(ReasonKind::Clock)));
         reasons.extend(
@@ -148,15 +149,9 @@ impl Service {
     /// Returns the health check's result to report to the centre. It is `None` until the first check has run, so that a
     /// restart does not clear a fault there.
     pub fn checkup(&self, drill: Option<(Instant, Hash)>) -> Option<Checkup> {
-        let mut said = Checkup::default();
-        said.faults = self
-            .shared
-            .faults
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .clone()?;
-        said.drill = drill;
-        Some(said.bounded())
+        let known = self.shared.faults.lock().unwrap_or_else(PoisonError::into_inner);
+        let faults = known.clone()?;
+        Some(Checkup { faults, drill }.bounded())
     }
 
     /// Returns the cached result of the last readiness check, which runs every second. A check for each hall's request
@@ -167,14 +162,16 @@ impl Service {
 
     /// Returns the data that the board's Readiness page shows for this node.
     pub fn preparation(&self, drill: Option<DrillOutcome>) -> Preparation {
-        let (deps, mut said) = (self.deps(), Preparation::default());
-        said.rosters = deps.feed.rosters(env!("CARGO_PKG_VERSION"), deps.time.now());
-        said.rosters.truncate(HEALTH_SITTINGS_MAX);
-        said.web_certificate_ends = deps.web.as_ref().and_then(|web| web.status().ends);
-        said.has_right_time =
-            deps.time.is_measured() && deps.time.offset_ms().unsigned_abs() < CLOCK_OFF_MS_MAX;
-        said.drill = drill;
-        said
+        let deps = self.deps();
+        let mut rosters = deps.feed.complete_lists(deps.time.now());
+        rosters.truncate(HEALTH_SITTINGS_MAX);
+        Preparation {
+            rosters,
+            web_certificate_ends: deps.web.as_ref().and_then(|web| web.status().ends),
+            has_right_time: deps.time.is_measured()
+                && deps.time.offset_ms().unsigned_abs() < CLOCK_OFF_MS_MAX,
+            drill,
+        }
     }
 
     /// Returns the health to report to the centre: whether answers are replicated, which sittings' papers are here, and

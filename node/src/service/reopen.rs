@@ -37,7 +37,7 @@ pub struct ReopenForm {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReopenedAttempt {
     pub candidate: CandidateId,
-    /// The name in the roster, by which the invigilator checks that it is the right person.
+    /// The registered name, by which the invigilator checks that it is the right person.
     pub name: String,
     pub roll: String,
     pub sitting: SittingId,

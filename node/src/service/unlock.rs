@@ -30,7 +30,7 @@ pub struct UnlockForm {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UnlockReply {
     pub candidate: CandidateId,
-    /// The name in the roster, by which the invigilator checks that it is the right person.
+    /// The registered name, by which the invigilator checks that it is the right person.
     pub name: String,
     pub roll: String,
     /// The attempts that were unlocked. There is usually only one.
@@ -135,21 +135,22 @@ async fn note(attempts: &Attempts, answer: &UnlockReply, id: u64) {
 
 #[cfg(test)]
 mod tests {
-    use std::sync::Arc;
-
     use protocol::{
+        exam::{EntrantsPage, ExamId, batch_of},
+        feed::{Document, FeedEntry},
         hash::Hash,
-        ids::{DistrictId, NodeId, PaperId, PaperRef, PaperVersion},
+        ids::{DistrictId, NodeId, PaperId, PaperRef, PaperVersion, Revision},
         roster::Candidate,
         sitting::Sitting,
     };
 
     use super::*;
+    use crate::feed::{Feed, tests::entrant};
 
     const UNTIL: Instant = Instant(600_000);
 
-    fn sitting(id: u32, batch: &str) -> (SittingId, Sitting) {
-        let sitting = Sitting {
+    fn sitting(id: u32, exam: &str) -> Document {
+        Document::Sitting(Sitting {
             id: SittingId(id),
             title: "Morning".into(),
             paper: PaperRef {
@@ -160,37 +161,46 @@ mod tests {
             closes: Instant(1),
             duration_ms: 1,
             districts: vec![DistrictId(1)],
-            batch: batch.into(),
+            batch: batch_of(exam),
             order_secret: Hash::ZERO,
-        };
-        (sitting.id, sitting)
+        })
     }
 
-    fn candidate(id: u32, batch: &str) -> (CandidateId, Candidate) {
+    fn list(id: u32, exam: &str) -> Document {
         let candidate = Candidate {
             id: CandidateId(id),
             district: DistrictId(1),
             name: "Kolhapur Satara".into(),
             roll: "M-1".into(),
-            batch: batch.into(),
+            batch: String::new(),
             extra_permille: 0,
             code_hash: Hash::ZERO,
         };
-        (candidate.id, candidate)
+        Document::Entrants(EntrantsPage::new(ExamId::of(exam), 0, vec![entrant(candidate)]))
     }
 
-    /// Runs an unlock against a test catalogue. It has two sittings of one batch, of which the second is open, and one
-    /// candidate in another batch.
+    /// Runs an unlock against a test catalogue. Candidate 5 has two sittings, of which the second is open. Candidate
+    /// 6 is in an exam without a sitting.
     fn ask(candidate_no: u32, named: Option<u32>) -> Result<UnlockReply, String> {
         ask_for(candidate_no, named, None)
     }
 
     fn ask_for(candidate_no: u32, named: Option<u32>, device: Option<u16>) -> Result<UnlockReply, String> {
-        let catalogue = Catalogue {
-            candidates: Arc::new([candidate(5, "early"), candidate(6, "late")].into()),
-            sittings: [sitting(1, "early"), sitting(2, "early")].into(),
-            ..Catalogue::default()
-        };
+        let documents = [
+            list(5, "one"),
+            list(5, "two"),
+            list(6, "three"),
+            sitting(1, "one"),
+            sitting(2, "two"),
+        ];
+        let entries = documents.map(|document| FeedEntry {
+            revision: Revision(1),
+            document,
+        });
+        let directory = tempfile::tempdir().unwrap();
+        let feed = Feed::open(directory.path()).unwrap();
+        feed.store(entries.into()).unwrap();
+        let catalogue = feed.catalogue();
         let unlock = |key: AttemptKey, number: Option<DeviceNumber>| match key.sitting {
             SittingId(2) if number.is_some() => Err(NotUnlocked::SeveralWait { count: 2 }),
             SittingId(2) => Ok(UNTIL),

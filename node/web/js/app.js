@@ -219,7 +219,7 @@ export class App {
     });
   }
 
-  /** The roster has corrected who is signed in. */
+  /** The registration of who is signed in was corrected. */
   async candidateChanged() {
     const { language } = this;
     await this.#readPreferences();

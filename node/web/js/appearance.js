@@ -32,7 +32,7 @@ export class Appearance {
    * Reads what a candidate prefers, or else this device, and waits for the texts.
    * @param {Settings} settings
    * @param {number | undefined} candidate
-   * @param {readonly string[]} [needs] what the roster grants them
+   * @param {readonly string[]} [needs] what the registration grants them
    * @param {string} [medium] the page's language, until they choose anything at this device
    */
   async read(settings, candidate, needs = [], medium = undefined) {

@@ -1,4 +1,4 @@
-// Builds elements. Text only ever becomes text nodes: nothing that a paper or a roster says can become markup.
+// Builds elements. Text only ever becomes text nodes: nothing that a paper or a list says can become markup.
 
 /**
  * What stands within an element; lists are laid flat, what is false or not there is left out.

@@ -31,7 +31,7 @@ export function preferencesFrom(kept, browserLanguages) {
 }
 
 /**
- * With the letters and colours that the roster grants. What the candidate chose stands, unless the need came after that choice.
+ * With the letters and colours that the registration grants. What the candidate chose stands, unless the need came after that choice.
  * @param {Preferences} preferences
  * @param {readonly string[]} needs
  * @param {readonly string[]} [needsThen] those that they had when they last chose something at this device

@@ -145,7 +145,7 @@ test("a heartbeat that hangs holds up no save", async (context) => {
   assert.deepEqual(attempt.rows, []);
 });
 
-test("an older node's 404 is neither shown nor retried", async (context) => {
+test("a node's refusal is neither shown nor retried", async (context) => {
   const { attempt, line, beats, until } = await seated(context);
   line.fault = (_node, path) => path === HEARTBEAT && 404;
   await until(45);

@@ -26,7 +26,7 @@ test("a candidate number is digits, with spaces or dashes and in either script",
   for (const typed of ["", "MUM-1", "1e5", "12345678901"]) assert.equal(plainNumber(typed), null, typed);
 });
 
-test("a candidate is shown what the roster tells, and nothing that it does not", () => {
+test("a candidate is shown what the registration tells, and nothing that it does not", () => {
   const names = (candidate) => factsOf(candidate).map(([name]) => name);
   assert.deepEqual(names({ id: 1, name: "Candidate One", roll: "MUM-0001", district: 1 }), ["fullName", "roll", "candidateNumber"]);
   assert.deepEqual(names({ id: 1, name: "Candidate One", roll: "", centre: "Hall 2" }), ["fullName", "candidateNumber", "centre"]);

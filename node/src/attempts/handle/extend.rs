@@ -1,4 +1,4 @@
-//! Grants extra time, either at the request of staff or because the roster specifies it.
+//! Grants extra time, either at the request of staff or because the registration specifies it.
 
 use protocol::{ids::AttemptKey, time::Instant};
 

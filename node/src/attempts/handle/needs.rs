@@ -1,5 +1,5 @@
-//! Records in an attempt the accessibility needs that the roster listed while the attempt was open, so that later
-//! changes of the roster do not erase them.
+//! Records in an attempt the accessibility needs that were registered while the attempt was open, so that later
+//! changes of the registration do not erase them.
 
 use protocol::{
     ids::AttemptKey,

@@ -1,4 +1,4 @@
-//! Extra time for one attempt. It comes from staff at a node, from the board or from the roster. A device's token can
+//! Extra time for one attempt. It comes from staff at a node, from the board or from the registration. A device's token can
 //! also prove a grant that was made at another node. **Compensation for lost time and a candidate's entitlement are
 //! tracked separately, and add up.**
 
@@ -76,8 +76,8 @@ pub fn decide_extension(
     Ok((extra_ms > granted).then_some(Event::Extended { id, extra_ms }))
 }
 
-/// Returns the extra time to which the current roster entitles the candidate, if their open attempt lacks some of it.
-pub fn due_by_roster(
+/// Returns the extra time to which the registration now entitles the candidate, if their open attempt lacks some of it.
+pub fn due_by_registration(
     state: &AttemptState,
     sitting: &Sitting,
     extra_permille: u16,

@@ -26,7 +26,7 @@ pub struct TimeRequest<'a> {
     pub sitting: &'a Sitting,
     /// The time that the board has added to the sitting.
     pub board: BoardTime,
-    /// The candidate's extra time in thousandths of the duration, according to the current roster.
+    /// The candidate's extra time in thousandths of the duration, according to the current registration.
     pub extra_permille: u16,
     /// Whether the time is an entitlement for a disability, and not compensation for lost time.
     pub entitled: bool,
@@ -37,7 +37,7 @@ pub struct TimeRequest<'a> {
 #[derive(Debug, Clone, Copy)]
 pub enum Amount {
     /// The new total in milliseconds, for the request's kind of extra time. For an entitlement, it includes the extra
-    /// time that the roster gives.
+    /// time that the registration gives.
     Total(u32),
     /// An addition to what the candidate already has.
     Added {

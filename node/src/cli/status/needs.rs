@@ -18,7 +18,6 @@ pub(super) async fn ask(address: SocketAddr) -> anyhow::Result<Vec<WithNeeds>> {
         .build()?;
     let answer = client.get(format!("http://{address}/needs")).send().await?;
     match answer.status() {
-        StatusCode::NOT_FOUND => bail!("the running exam server is older than this command; restart it"),
         StatusCode::FORBIDDEN => bail!("{}", answer.text().await?.trim()),
         _ => Ok(answer.error_for_status()?.json().await?),
     }
@@ -48,7 +47,7 @@ fn format_list<'a>(count: usize, named: impl Iterator<Item = &'a WithNeeds>) -> 
 }
 
 fn line(one: &WithNeeds) -> String {
-    let facts = [("", &one.name), ("roll ", &one.roll), ("batch ", &one.batch)];
+    let facts = [("", &one.name), ("roll ", &one.roll)];
     let known = facts.iter().filter(|(_, fact)| !fact.is_empty());
     let who: Vec<String> = known.map(|(word, fact)| format!("{word}{fact}")).collect();
     let presence = match one.presence {

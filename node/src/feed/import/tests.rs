@@ -1,16 +1,17 @@
 use protocol::{
+    exam::batch_of,
     feed::{Document, FeedEntry, Withdrawal},
-    ids::{CandidateId, DistrictId, SittingId},
+    ids::{DistrictId, SittingId},
     sitting::Sitting,
 };
 
 use super::*;
-use crate::feed::tests::{PAPER, candidate, page};
+use crate::feed::tests::{PAPER, candidate, name_of, page};
 
 const MINUTE: i64 = 60_000;
 const NOW: Instant = Instant(1_000 * MINUTE);
 
-fn roster(revision: u64, name: &str) -> FeedEntry {
+fn list(revision: u64, name: &str) -> FeedEntry {
     page(revision, vec![candidate(1, name)])
 }
 
@@ -23,7 +24,7 @@ fn sitting(revision: u64) -> FeedEntry {
         closes: Instant(1),
         duration_ms: 1,
         districts: vec![DistrictId(1)],
-        batch: String::new(),
+        batch: batch_of("tet"),
         order_secret: Hash::ZERO,
     };
     FeedEntry {
@@ -68,7 +69,7 @@ impl Node {
     }
 
     fn name(&self) -> String {
-        self.feed().catalogue().candidates[&CandidateId(1)].name.clone()
+        name_of(&self.feed(), 1)
     }
 
     fn has_withdrawal(&self) -> bool {
@@ -82,7 +83,7 @@ impl Node {
 
 #[test]
 fn a_newer_bundle_is_taken_once_and_an_older_one_undoes_nothing() {
-    let (old, new) = ([roster(1, "Asha")], [roster(2, "Aasha"), withdrawal(3)]);
+    let (old, new) = ([list(1, "Asha")], [list(2, "Aasha"), withdrawal(3)]);
     // Minutes apart, and in the same instant.
     for (then, age) in [(20, Age::Outdated), (10, Age::Overlapping)] {
         let node = Node::new();
@@ -97,19 +98,19 @@ fn a_newer_bundle_is_taken_once_and_an_older_one_undoes_nothing() {
 #[test]
 fn an_older_bundle_does_not_undo_what_came_by_the_line() {
     let node = Node::new();
-    node.follows(20, &[roster(2, "Aasha"), withdrawal(3)], &[]);
-    assert_eq!(node.imports(10, &[roster(1, "Asha")]), (Age::Outdated, 0));
+    node.follows(20, &[list(2, "Aasha"), withdrawal(3)], &[]);
+    assert_eq!(node.imports(10, &[list(1, "Asha")]), (Age::Outdated, 0));
     assert_eq!((node.name().as_str(), node.has_withdrawal()), ("Aasha", true));
 }
 
 #[test]
 fn a_bundle_fills_the_gaps_that_a_broken_line_left_and_keeps_what_is_newer() {
     let node = Node::new();
-    node.follows(5, &[roster(1, "Asha")], &[]);
+    node.follows(5, &[list(1, "Asha")], &[]);
     // No word followed that this is all.
     node.feed().store(vec![withdrawal(9)]).unwrap();
     assert_eq!(
-        node.imports(10, &[roster(2, "Aasha"), sitting(3)]),
+        node.imports(10, &[list(2, "Aasha"), sitting(3)]),
         (Age::Overlapping, 2)
     );
     assert_eq!((node.name().as_str(), node.has_withdrawal()), ("Aasha", true));
@@ -118,26 +119,26 @@ fn a_bundle_fills_the_gaps_that_a_broken_line_left_and_keeps_what_is_newer() {
 #[test]
 fn the_bundle_of_a_restored_centre_counts_although_its_revisions_are_lower() {
     let node = Node::new();
-    let lost = [roster(7, "Aasha"), sitting(8)];
+    let lost = [list(7, "Aasha"), sitting(8)];
     node.imports(10, &lost);
     assert_eq!(
-        node.imports(20, &[roster(1, "Asha"), withdrawal(2)]),
+        node.imports(20, &[list(1, "Asha"), withdrawal(2)]),
         (Age::Latest, 3)
     );
     assert_eq!(node.imports(10, &lost), (Age::Outdated, 0));
     assert_eq!(node.name(), "Asha");
     assert!(node.has_withdrawal() && node.has_lapsed_sitting());
     // The centre has taken the sitting back.
-    node.imports(30, &[roster(1, "Asha"), withdrawal(2), sitting(3)]);
+    node.imports(30, &[list(1, "Asha"), withdrawal(2), sitting(3)]);
     assert!(!node.has_lapsed_sitting());
 }
 
 #[test]
 fn a_bundle_from_before_a_restore_does_not_bring_back_what_the_line_took_away() {
     let node = Node::new();
-    let lost = [roster(7, "Aasha"), sitting(8)];
+    let lost = [list(7, "Aasha"), sitting(8)];
     node.follows(5, &lost, &[]);
-    node.follows(20, &[roster(1, "Asha")], &[DocumentKey::Sitting(SittingId(1))]);
+    node.follows(20, &[list(1, "Asha")], &[DocumentKey::Sitting(SittingId(1))]);
     assert_eq!(node.imports(10, &lost), (Age::Outdated, 0));
     assert!(node.name() == "Asha" && node.has_lapsed_sitting());
 }
@@ -145,10 +146,10 @@ fn a_bundle_from_before_a_restore_does_not_bring_back_what_the_line_took_away() 
 #[test]
 fn a_bundle_from_a_clock_that_was_years_ahead_neither_bars_nor_undoes_later_ones() {
     let (node, years_ahead) = (Node::new(), 5_000_000);
-    node.imports(years_ahead, &[roster(1, "Asha")]);
-    assert_eq!(node.imports(20, &[roster(2, "Aasha")]), (Age::Latest, 1));
+    node.imports(years_ahead, &[list(1, "Asha")]);
+    assert_eq!(node.imports(20, &[list(2, "Aasha")]), (Age::Latest, 1));
     assert_eq!(
-        node.imports(years_ahead, &[roster(1, "Asha")]),
+        node.imports(years_ahead, &[list(1, "Asha")]),
         (Age::Overlapping, 0)
     );
 }
@@ -163,11 +164,11 @@ fn an_import_that_the_disk_refuses_changes_nothing_and_can_be_repeated() {
     };
     let in_the_way = node.0.path().join("feed/documents.new");
     std::fs::create_dir(&in_the_way).unwrap();
-    assert!(feed.import(origin, vec![roster(1, "Asha")], NOW).is_err());
-    assert!(feed.catalogue().candidates.is_empty());
+    assert!(feed.import(origin, vec![list(1, "Asha")], NOW).is_err());
+    assert_eq!(feed.catalogue().people_count(), 0);
     std::fs::remove_dir(&in_the_way).unwrap();
     assert_eq!(
-        feed.import(origin, vec![roster(1, "Asha")], NOW).unwrap(),
+        feed.import(origin, vec![list(1, "Asha")], NOW).unwrap(),
         (Age::Latest, 1)
     );
     assert_eq!(node.name(), "Asha");

@@ -2,18 +2,15 @@
 
 use bytes::Bytes;
 use protocol::{
-    choices::Choices,
-    exam::{Entrant, EntrantsPage, ExamId, batch_of},
+    exam::{EntrantsPage, ExamId, batch_of},
     feed::{Document, DocumentKey, FeedEntry, RetiredTests, TestNotice},
-    hall::Seat,
     hash::Hash,
     ids::{CandidateId, DistrictId, PaperId, Revision, SittingId},
-    needs::Needs,
     sitting::Sitting,
     time::Instant,
 };
 
-use super::{PAPER, announce, candidate};
+use super::{PAPER, announce, candidate, entrant};
 use crate::feed::{Feed, Origin};
 
 const SEALED: Bytes = Bytes::from_static(b"sealed");
@@ -35,14 +32,7 @@ pub(in crate::feed) fn documents(number: u32) -> Vec<FeedEntry> {
         batch: batch_of(&format!("test-{number}")),
         order_secret: Hash::ZERO,
     };
-    let person = candidate(number, "Asha");
-    let entrant = Entrant::new(
-        person,
-        None,
-        Seat::default(),
-        Choices::default(),
-        Needs::default(),
-    );
+    let entrant = entrant(candidate(number, "Asha"));
     let all = [
         Document::Test(exam(number), TestNotice::new(true, false, None)),
         Document::ExamTitle(exam(number), "Quiz".into()),

@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 /// The examination board's changes to a sitting. All times in the same reply already include them.
 #[derive(Debug, Serialize, JsonSchema)]
 pub struct BoardForm {
-    /// Whether the exam is cancelled. It is then also reported as `withdrawn`, for older clients.
+    /// Whether the exam is cancelled. It is then also reported as `withdrawn`.
     pub cancelled: bool,
     /// Whether the sitting was moved to another time.
     pub moved: bool,

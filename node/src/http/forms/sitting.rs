@@ -33,7 +33,7 @@ pub struct SittingForm {
     pub id: SittingId,
     /// The name under which the page lists the sitting.
     pub title: String,
-    /// The title of the exam that the sitting belongs to. Left out for a sitting by batch.
+    /// The title of the exam that the sitting belongs to.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub exam_title: Option<String>,
     /// The paper and the version of it that is sat.

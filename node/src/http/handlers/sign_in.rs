@@ -99,8 +99,8 @@ async fn authenticate<'a>(
 ) -> Result<&'a Candidate, Problem> {
     let known = eligibility::candidate(catalogue, backend.attempts().table(), form.candidate);
     let (one, typed) = (known.unwrap_or(&NOBODY), &form.access_code);
-    // Code hashes are rehashed for the site if the candidate is registered for an exam, but not if they are on the
-    // district roster. Check both ways, so that the timing reveals nothing.
+    // Code hashes are rehashed for the site if the candidate is registered for an exam, but not for a drill or in
+    // lists that an earlier release stored. Check both ways, so that the timing reveals nothing.
     let is_entrant =
         (catalogue.site.as_ref()).is_some_and(|site| site.is_access_code(&district.code_key, one, typed));
     let is_right = (is_access_code(&district.code_key, one, typed) | is_entrant)
@@ -144,12 +144,7 @@ fn current_attempts(
     now: Instant,
 ) -> Vec<AttemptKey> {
     let is_current = |sitting: &Sitting| {
-        let extra_permille = || {
-            catalogue
-                .listing(sitting.exam(), candidate)
-                .candidate
-                .extra_permille
-        };
+        let extra_permille = || catalogue.listing(sitting, candidate).candidate.extra_permille;
         // Skip closed exams: a new record would make the centre load all their attempts again.
         !catalogue.is_closed(sitting.id)
             && eligibility::is_theirs(catalogue, backend.attempts().table(), sitting, candidate)

@@ -125,14 +125,10 @@ impl<'a> Lobby<'a> {
             .into_iter()
             .find_map(first);
         let current = current.or(sittings.last()).map(|entry| entry.sitting);
-        let exam = match current {
-            Some(sitting) => sitting.exam(),
-            None => catalogue
-                .lists()
-                .find(|exam| catalogue.is_listed(*exam, candidate.id))
-                .flatten(),
-        };
-        let listing = catalogue.listing(exam, candidate);
+        let listing = current.map_or_else(
+            || catalogue.any_listing(candidate),
+            |sitting| catalogue.listing(sitting, candidate),
+        );
         Self {
             choices: current.map_or_else(
                 || listing.choices.clone(),
@@ -212,10 +208,7 @@ impl<'a> LobbyEntry<'a> {
             catalogue.stopped(sitting).is_some(),
             catalogue.amendment(sitting.id),
         );
-        let extra_permille = catalogue
-            .listing(sitting.exam(), candidate)
-            .candidate
-            .extra_permille;
+        let extra_permille = catalogue.listing(sitting, candidate).candidate.extra_permille;
         Self {
             sitting,
             exam_title: catalogue.exam_title(sitting),

@@ -66,7 +66,7 @@ pub async fn start(
         may_begin(&backend, &catalogue, candidate, key)?;
     }
     let offered = catalogue.electives.get(&sitting.paper);
-    let listing = catalogue.listing(sitting.exam(), candidate);
+    let listing = catalogue.listing(sitting, candidate);
     let choices = Placement::of(&catalogue, backend.attempts().table(), sitting, candidate).choices;
     let electives = offered.map(|offered| electives(offered, &choices.electives, stay));
     let (release, needs) = (catalogue.releases.get(&sitting.paper), listing.needs());
@@ -121,7 +121,7 @@ pub async fn start(
 }
 
 /// Describes the client's computer for the lockdown check (Safe Exam Browser or boot stick). Returns `None` for a
-/// sitting that belongs to no exam, which records nothing about computers.
+/// sitting outside an exam, such as a drill, which records nothing about computers.
 fn lock_check(
     catalogue: &Catalogue,
     sitting: &Sitting,
@@ -154,8 +154,8 @@ fn lock_check(
 /// Returns the attempt's electives, preferring the token's to `chosen`. The attempt may have begun at another node
 /// whose log has not arrived, and the candidate's choices may have changed since.
 fn electives(offered: &ElectiveItems, chosen: &Electives, stay: Option<AttemptClaim>) -> Electives {
-    let rostered = offered.mask(chosen);
-    offered.unmask(stay.and_then(|stay| stay.electives).unwrap_or(rostered))
+    let registered = offered.mask(chosen);
+    offered.unmask(stay.and_then(|stay| stay.electives).unwrap_or(registered))
 }
 
 /// Returns the common items and those of the attempt's electives, in the candidate's order.
@@ -195,13 +195,10 @@ fn not_on_board_day(
     candidate: &Candidate,
     stay: Option<AttemptClaim>,
 ) -> Result<(), Problem> {
-    let Some(test) = wall::test_of(catalogue, sitting) else {
+    if wall::test_of(catalogue, sitting).is_none() {
         return Ok(());
-    };
-    let (now, listed) = (
-        backend.when().at,
-        catalogue.listing(Some(test), candidate).candidate,
-    );
+    }
+    let (now, listed) = (backend.when().at, catalogue.listing(sitting, candidate).candidate);
     let key = AttemptKey {
         sitting: sitting.id,
         candidate: candidate.id,

@@ -1,13 +1,17 @@
 //! Who may call the candidates' API, and whose exam they see: what docs/reference/permissions.md says.
 
-use protocol::{feed::Document, ids::CandidateId, roster::access_code_hash};
+use protocol::{
+    feed::Document,
+    ids::{CandidateId, SittingId},
+    roster::access_code_hash,
+};
 use reqwest::{Method, StatusCode};
 use serde_json::json;
 
 use super::node::{CODE, Node, documents, send};
 use crate::http::{Settings, api, route::Access};
 
-/// Of another batch, so that no sitting is theirs.
+/// Assigned to a sitting that this node lacks, so that no sitting is theirs.
 const OTHER: u32 = 27_002;
 
 /// The node's candidate, and another one with the same code and without a sitting.
@@ -18,12 +22,11 @@ fn two_candidates() -> Vec<Document> {
         _ => None,
     });
     for document in &mut documents {
-        if let Document::Roster(page) = document {
-            let mut other = page.candidates[0].clone();
-            other.id = CandidateId(OTHER);
-            other.batch = "evening".into();
-            other.code_hash = access_code_hash(&code_key.unwrap(), other.id, &CODE.replace('-', ""));
-            page.candidates.push(other);
+        if let Document::Entrants(page) = document {
+            let (mut other, id) = (page.entrants[0].clone(), CandidateId(OTHER));
+            (other.candidate.id, other.sitting) = (id, Some(SittingId(2)));
+            other.candidate.code_hash = access_code_hash(&code_key.unwrap(), id, &CODE.replace('-', ""));
+            page.entrants.push(other);
         }
     }
     documents

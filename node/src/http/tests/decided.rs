@@ -53,15 +53,8 @@ async fn a_withdrawn_paper_is_given_out_no_more_and_answers_stay() {
 #[tokio::test]
 async fn another_exam_is_not_begun_while_one_is_open() {
     let directory = tempfile::tempdir().unwrap();
-    let mut documents = documents();
-    let second = documents.iter().find_map(|document| match document {
-        Document::Sitting(sitting) => Some(sitting.clone()),
-        _ => None,
-    });
-    let mut second = second.unwrap();
-    (second.id, second.title) = (SittingId(2), "Other".into());
-    documents.push(Document::Sitting(second));
-    let node = Node::start(directory.path().to_owned(), Settings::default(), documents).await;
+    let node = Node::open(&directory).await;
+    node.add_exam(2);
     let token = node.started().await;
     let signed_in = node.sign_in(CANDIDATE, CODE).await.ok();
     let lobby = signed_in["token"].as_str().unwrap();
@@ -128,26 +121,17 @@ async fn a_node_that_holds_something_else_than_its_gate_says_which() {
     let node = Node::open(&directory).await;
     let catalogue = node.feed.catalogue();
     let (sitting, notice) = (&catalogue.sittings[&SittingId(1)], &catalogue.papers[&paper()]);
-    let district = catalogue.district.as_ref().unwrap().id;
     let gate = protocol::gate::SittingGate {
         sitting: SittingId(1),
         blob: notice.blob,
         outline: protocol::gate::outline_hash(&notice.outline),
-        accommodations: protocol::gate::accommodations_hash(
-            sitting,
-            district,
-            catalogue.candidates.of_batch(""),
-        ),
+        accommodations: protocol::gate::extra_times_hash([(super::node::KEY.candidate, 0)].into_iter()),
         versions: protocol::gate::VersionRange::default(),
     };
     let before = sitting.opens;
     let says = |gate: &protocol::gate::SittingGate| {
         deliver(&node, Document::Gate(gate.clone()));
-        let reasons = node.feed.not_ready("1.2.0", before).into_iter();
-        reasons
-            .map(|(kind, why)| format!("{kind:?}: {why}"))
-            .collect::<Vec<_>>()
-            .join("; ")
+        node.feed.not_ready(before).join("; ")
     };
     assert_eq!(says(&gate), "");
     let zero = protocol::hash::Hash::ZERO;
@@ -158,11 +142,12 @@ async fn a_node_that_holds_something_else_than_its_gate_says_which() {
     };
     assert!(says(&other(|gate, hash| gate.blob = hash)).contains("its paper is not"));
     assert!(says(&other(|gate, hash| gate.outline = hash)).contains("outline is not"));
-    assert!(says(&other(|gate, hash| gate.accommodations = hash)).contains("extra time"));
-    let newer = other(|gate, _| gate.versions.min = "1.3.0".into());
-    assert!(says(&newer).contains("Version: sitting 1: this program is 1.2.0, 1.3.0 or newer"));
-    assert_eq!(node.feed.not_ready("1.2.0", sitting.closes), [], "it is over");
+    let newer = other(|gate, _| gate.versions.min = "99.0.0".into());
+    assert_eq!(says(&newer), "", "a stored range of versions is ignored");
+    let unmet = other(|gate, hash| gate.accommodations = hash);
+    assert!(says(&unmet).contains("extra time"));
+    assert!(node.feed.not_ready(sitting.closes).is_empty(), "it is over");
     deliver(&node, withdrawal());
-    assert_eq!(says(&newer), "", "a withdrawn sitting blocks nothing");
+    assert_eq!(says(&unmet), "", "a withdrawn sitting blocks nothing");
     node.stop().await;
 }

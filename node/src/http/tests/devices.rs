@@ -3,15 +3,11 @@
 
 use std::time::Duration;
 
-use protocol::feed::Document;
 use reqwest::StatusCode;
 use serde_json::{Value, json};
 
-use super::node::{Answer, CANDIDATE, CODE, HOUR_MS, KEY, Node, OPENS, documents, token_of};
-use crate::{
-    attempts::{DeviceNumber, NotUnlocked},
-    http::Settings,
-};
+use super::node::{Answer, CANDIDATE, CODE, HOUR_MS, KEY, Node, OPENS, token_of};
+use crate::attempts::{DeviceNumber, NotUnlocked};
 
 /// A start that moves nothing by itself.
 async fn start(node: &Node, token: &str, body: &Value) -> Answer {
@@ -82,7 +78,7 @@ async fn the_device_that_has_the_exam_goes_on_after_a_reload_a_new_sign_in_and_a
 #[tokio::test]
 async fn a_start_whose_answer_was_lost_is_asked_for_again() {
     let (one, other) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
-    // As pages of older versions do.
+    // A client need not send a secret.
     let node = Node::open(&one).await;
     let signed_in = node.signed_in().await;
     let first = start(&node, &signed_in, &json!({})).await.ok();
@@ -106,15 +102,8 @@ async fn a_start_whose_answer_was_lost_is_asked_for_again() {
 #[tokio::test]
 async fn the_token_of_an_earlier_exam_proves_nothing_in_the_next() {
     let directory = tempfile::tempdir().unwrap();
-    let mut documents = documents();
-    let rehearsal = documents.iter().find_map(|document| match document {
-        Document::Sitting(sitting) => Some(sitting.clone()),
-        _ => None,
-    });
-    let mut rehearsal = rehearsal.unwrap();
-    rehearsal.id = protocol::ids::SittingId(2);
-    documents.push(Document::Sitting(rehearsal));
-    let node = Node::start(directory.path().to_owned(), Settings::default(), documents).await;
+    let node = Node::open(&directory).await;
+    node.add_exam(2);
     let rehearsed = node
         .post("sittings/2/start", &node.signed_in().await, &json!({}))
         .await

@@ -57,24 +57,28 @@ async fn a_candidate_sits_an_exam_and_keeps_a_receipt() {
         .iter()
         .map(|one| one["sequence"].as_u64().unwrap())
         .collect();
-    assert_eq!(sequences, [3, 4, 5, 6], "after the sign-in and the start");
+    assert_eq!(
+        sequences,
+        [4, 5, 6, 7],
+        "after the sign-in, the start and its computer"
+    );
     assert_eq!(acknowledged[0]["log"], "1-00000000000000ab");
     assert_eq!(acknowledged[0]["state"], "saved");
     let repeated = node.post("attempt/responses", token, &responses()).await.ok();
     let again = &repeated["acknowledged"];
     assert_eq!(again[3]["state"], "already-saved");
-    assert_eq!(again[3]["sequence"], 6);
+    assert_eq!(again[3]["sequence"], 7);
     assert_eq!(again[0]["state"], "superseded");
 
     let attempt = node.get("attempt", token).await.ok();
     assert_eq!(attempt["responses"].as_array().unwrap().len(), 3);
     assert_eq!(delivered(&attempt), [(1, false), (2, false), (3, false)]);
-    node.deliver(5);
+    node.deliver(6);
     let attempt = node.get("attempt", token).await.ok();
     assert_eq!(
         delivered(&attempt),
         [(1, false), (2, true), (3, true)],
-        "item 1 was cleared by record 6"
+        "item 1 was cleared by record 7"
     );
     assert_eq!(attempt["next_seq"], 5);
     assert_eq!(attempt["submitted"], Value::Null);
@@ -107,13 +111,13 @@ async fn what_was_acknowledged_is_there_after_a_restart() {
     let node = Node::open(&directory).await;
     let token = node.started().await;
     node.post("attempt/responses", &token, &responses()).await.ok();
-    node.deliver(4);
+    node.deliver(5);
     let before = node.get("attempt", &token).await.ok();
     assert_eq!(delivered(&before), [(1, false), (2, true), (3, false)]);
     node.stop().await;
 
     let node = Node::open(&directory).await;
-    node.deliver(4);
+    node.deliver(5);
     let after = node.get("attempt", &token).await.ok();
     assert_eq!(after, before);
     let submission = json!({ "submission": "00000000000000000000000000000001", "digest": digest() });

@@ -15,11 +15,13 @@ use std::{
 
 use axum::response::IntoResponse;
 use protocol::{
-    choices::{Choices, ChoicesPage, ElectiveItems},
+    choices::{Choices, ElectiveItems},
+    exam::Entrant,
     feed::Document,
-    hall::{Day, EntryId, Hall, Seat, SeatsPage},
+    hall::{Day, EntryId, Hall, Seat},
     hash::Hash,
     ids::{AttemptKey, CandidateId, ItemNo, SittingId},
+    needs::Needs,
     record::Event,
     roster::{Candidate, access_code_hash},
     sitting::Sitting,
@@ -36,14 +38,14 @@ use crate::{
 
 const KEY: Hash = Hash([3; 32]);
 const MINUTE_MS: i64 = 60_000;
-/// Number, batch, room and seat. The morning's sitting is 1, and the noon's is 2. Candidate 2 has a tenth more time.
-const PEOPLE: [(u32, &str, &str, &str); 6] = [
-    (1, "morning", "1", "A1"),
-    (2, "morning", "1", "A2"),
-    (3, "morning", "1", "A3"),
-    (4, "morning", "2", "B1"),
-    (5, "noon", "1", "A1"),
-    (6, "noon", "1", "A6"),
+/// Number, sitting, room and seat. The morning's sitting is 1, and the noon's is 2. Candidate 2 has a tenth more time.
+const PEOPLE: [(u32, u32, &str, &str); 6] = [
+    (1, 1, "1", "A1"),
+    (2, 1, "1", "A2"),
+    (3, 1, "1", "A3"),
+    (4, 1, "2", "B1"),
+    (5, 2, "1", "A1"),
+    (6, 2, "1", "A6"),
 ];
 
 /// One node of the school. Both sittings last an hour; the morning's window is the first two hours, and the noon's begins half an hour
@@ -77,54 +79,39 @@ fn new_id() -> EntryId {
 }
 
 fn school(opens: Instant) -> Vec<Document> {
-    let people = PEOPLE.map(|(id, batch, hall, label)| {
-        let (hall, label) = (room(hall), label.into());
-        (CandidateId(id), batch, Seat { hall, label })
-    });
     let choices = Choices {
         medium: "mr".into(),
         electives: ["science", "of another paper"]
             .map(|one| one.parse().unwrap())
             .into(),
     };
-    let mut all = vec![
-        Document::TelephoneKey(KEY),
-        Document::Seats(SeatsPage {
-            page: 0,
-            candidates: people.iter().map(|(id, _, seat)| (*id, seat.clone())).collect(),
-        }),
-        Document::Choices(ChoicesPage {
-            page: 0,
-            candidates: people.iter().map(|(id, ..)| (*id, choices.clone())).collect(),
-        }),
-    ];
+    let mut all = vec![Document::TelephoneKey(KEY)];
     for document in documents() {
         match document {
-            Document::Roster(mut page) => {
-                let person = |(id, batch, _): &(CandidateId, &str, Seat)| Candidate {
-                    id: *id,
-                    name: format!("Person {id}"),
-                    batch: (*batch).into(),
-                    extra_permille: if id.0 == 2 { 100 } else { 0 },
-                    code_hash: access_code_hash(&Hash::blake3(b"code key"), *id, &CODE.replace('-', "")),
-                    ..page.candidates[0].clone()
+            Document::Entrants(mut page) => {
+                let entrant = |(number, sitting, hall, label): (u32, u32, &str, &str)| {
+                    let (id, hall, label) = (CandidateId(number), room(hall), label.into());
+                    let person = Candidate {
+                        id,
+                        name: format!("Person {id}"),
+                        extra_permille: if number == 2 { 100 } else { 0 },
+                        code_hash: access_code_hash(&Hash::blake3(b"code key"), id, &CODE.replace('-', "")),
+                        ..page.entrants[0].candidate.clone()
+                    };
+                    let (sitting, seat) = (Some(SittingId(sitting)), Seat { hall, label });
+                    Entrant::new(person, sitting, seat, choices.clone(), Needs::default())
                 };
-                page.candidates = people.iter().map(person).collect();
-                all.push(Document::Roster(page));
+                page.entrants = PEOPLE.map(entrant).into();
+                all.push(Document::Entrants(page));
             }
             Document::Sitting(one) => {
-                let sitting = |(id, batch, minute): (u32, &str, i64)| Sitting {
+                let sitting = |(id, minute): (u32, i64)| Sitting {
                     id: SittingId(id),
-                    batch: batch.into(),
                     opens: opens.plus_ms(minute * MINUTE_MS),
                     closes: opens.plus_ms(minute * MINUTE_MS + 2 * HOUR_MS),
                     ..one.clone()
                 };
-                all.extend(
-                    [(1, "morning", 0), (2, "noon", 90)]
-                        .map(sitting)
-                        .map(Document::Sitting),
-                );
+                all.extend([(1, 0), (2, 90)].map(sitting).map(Document::Sitting));
             }
             Document::Paper(notice) => {
                 let items = [("science", 2), ("social", 3)];
@@ -207,6 +194,13 @@ impl School {
     fn detail(&self, token: &str, key: AttemptKey) -> Value {
         let detail = self.service.candidate_detail(&self.who(token, new_id()), key);
         to_value(detail.unwrap()).unwrap()
+    }
+
+    /// The attempt's entries, except the one that every start makes about its computer.
+    fn entries(&self, token: &str, key: AttemptKey) -> Value {
+        let mut all: Vec<Value> = from_value(self.detail(token, key)["entries"].take()).unwrap();
+        all.retain(|one| one["act"] != "computer-used");
+        all.into()
     }
 
     async fn record(&self, token: &str, candidates: &[u32], mut form: Value) -> Outcome {

@@ -10,8 +10,8 @@ use std::{
 use daemon::{CancellationToken, ManualClock, Metrics, Tasks};
 use ed25519_dalek::SigningKey;
 use protocol::{
-    exam::{EditionNotice, ExamId, SignedEdition},
-    feed::{Directory, District, Document, FeedEntry, NodeEntry, PaperNotice, Release, RosterPage},
+    exam::{EditionNotice, EntrantsPage, ExamId, SignedEdition, batch_of},
+    feed::{Directory, District, Document, FeedEntry, NodeEntry, PaperNotice, Release},
     frame::Frame,
     hash::Hash,
     ids::{
@@ -31,7 +31,7 @@ use serde_json::{Value, json};
 use crate::{
     attempts::{AttemptTable, Attempts, expiry},
     clock::DistrictTime,
-    feed::Feed,
+    feed::{Feed, tests::entrant},
     http::{Backend, HttpServer, Settings, api},
     identity::renewal::Renewal,
     log::{
@@ -49,6 +49,7 @@ use crate::{
 pub(super) const OWN: NodeId = NodeId(1);
 pub(super) const OPENS: i64 = 1_700_000_000_000;
 pub(super) const HOUR_MS: i64 = 3_600_000;
+pub(super) const EXAM: &str = "tet";
 pub(super) const CODE: &str = "ABCD-EFGH-JKLM-NPQR";
 pub(super) const CANDIDATE: u32 = 27_001;
 pub(super) const KEY: AttemptKey = AttemptKey {
@@ -206,9 +207,28 @@ impl Node {
         self.feed.store(vec![FeedEntry { revision, document }]).unwrap();
     }
 
+    /// The centre sends a further exam with the candidates of sitting 1. Its only sitting has the number `id`, and the
+    /// same paper and times.
+    pub(super) fn add_exam(&self, id: u32) {
+        let (catalogue, name) = (self.feed.catalogue(), format!("exam-{id}"));
+        let first = &catalogue.sittings[&SittingId(1)];
+        let entrants = catalogue.admitted(first).cloned().map(entrant).collect();
+        self.receive(Document::Entrants(EntrantsPage::new(
+            ExamId::of(&name),
+            0,
+            entrants,
+        )));
+        self.receive(Document::Sitting(Sitting {
+            id: SittingId(id),
+            title: "Other".into(),
+            batch: batch_of(&name),
+            ..first.clone()
+        }));
+    }
+
     /// The centre says that the sitting's exam is closed.
     pub(super) fn close_exam(&self) {
-        let edition = SignedEdition::new(ExamId(1), 1, Hash::ZERO);
+        let edition = SignedEdition::new(ExamId::of(EXAM), 1, Hash::ZERO);
         let notice = EditionNotice::new(edition, self.feed.catalogue().sittings.values());
         self.receive(Document::Edition(notice));
     }
@@ -364,7 +384,7 @@ pub(super) fn paper() -> PaperRef {
     }
 }
 
-/// What the centre would have sent: one district of two nodes, one candidate, one sitting of three items.
+/// What the centre would have sent: one district of two nodes, and an exam with one candidate and one sitting of three items.
 pub(super) fn documents() -> Vec<Document> {
     let code_key = Hash::blake3(b"code key");
     let candidate = Candidate {
@@ -372,7 +392,7 @@ pub(super) fn documents() -> Vec<Document> {
         district: DISTRICT,
         name: "Kolhapur Satara".into(),
         roll: "M-1".into(),
-        batch: "morning".into(),
+        batch: String::new(),
         extra_permille: 0,
         code_hash: access_code_hash(&code_key, CandidateId(CANDIDATE), &CODE.replace('-', "")),
     };
@@ -402,10 +422,7 @@ pub(super) fn documents() -> Vec<Document> {
             nodes: vec![node(1), node(2)],
             coordinators: vec![],
         }),
-        Document::Roster(RosterPage {
-            page: 0,
-            candidates: vec![candidate],
-        }),
+        Document::Entrants(EntrantsPage::new(ExamId::of(EXAM), 0, vec![entrant(candidate)])),
         Document::Sitting(Sitting {
             id: SittingId(1),
             title: "Morning".into(),
@@ -414,7 +431,7 @@ pub(super) fn documents() -> Vec<Document> {
             closes: Instant(OPENS + 2 * HOUR_MS),
             duration_ms: HOUR_MS as u32,
             districts: vec![DISTRICT],
-            batch: "morning".into(),
+            batch: batch_of(EXAM),
             order_secret: Hash::blake3(b"order"),
         }),
         Document::Paper(PaperNotice {

@@ -118,7 +118,7 @@ impl Service {
                 match seat.state {
                     // Ignore a candidate who was removed from the list, because there may be no hall left that can
                     // check their computer.
-                    SeatState::Unreceived if catalogue.is_listed(sitting.exam(), seat.candidate) => {
+                    SeatState::Unreceived if catalogue.listed(sitting, seat.candidate).is_some() => {
                         halls.entry(hall).or_default().unreceived.push(seat);
                     }
                     _ if !exam.is_unfinished(&seat) => {}

@@ -277,7 +277,7 @@ impl<'a> Exam<'a> {
             .papers
             .iter()
             .rfind(|one| eligibility::is_theirs(catalogue, table, one, person))?;
-        let listing = catalogue.listing(self.original.exam(), person);
+        let listing = catalogue.listing(self.original, person);
         let placed = Placement::of(catalogue, table, self.original, person);
         let (board, offered) = (
             catalogue.amendment(sitting.id).time,
@@ -375,8 +375,7 @@ impl<'a> Exam<'a> {
             .max(merged.reopened_until())
             .map_or(start.at, |last| last.max(start.at));
         if self.now.since_ms(last) > SILENT_AFTER_MS && !is_closed_by_person(merged) {
-            // A peer of an earlier version does not report heartbeats, but answers replicated from it also show that
-            // the page is alive.
+            // Answers replicated from a peer show that the page is alive, even if its heartbeats have not arrived.
             last = state.last_answer().map_or(last, |answer| answer.max(last));
         }
         let sitting = &self.catalogue.sittings[&view.sitting];

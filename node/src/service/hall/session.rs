@@ -4,8 +4,8 @@
 //! The board replaces a code by raising its generation. A node learns of that from the feed, or from a sign-in with the
 //! new code.
 //!
-//! An examiner's test has codes of its own. Its tokens are signed differently, because an older node would ignore their
-//! `test` claim and take them for the board's.
+//! An examiner's test has codes of its own. Its tokens are signed differently, so that none can be taken for
+//! the board's.
 
 use std::{collections::BTreeSet, net::IpAddr};
 

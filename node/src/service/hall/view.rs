@@ -32,7 +32,7 @@ const PEER_SILENT_AFTER_MS: i64 = 8_000;
 #[derive(Debug, Serialize)]
 pub struct HallView {
     now: Instant,
-    /// The hall's name, or the district's if the roster names no halls.
+    /// The hall's name, or the district's if the list names no halls.
     hall: String,
     /// Whether the code is that of an examiner's test, whose title `hall` then is.
     is_test: bool,

@@ -132,7 +132,7 @@ export class Heartbeat {
   }
 
   /**
-   * Gives whether a node took it or refused it for good, as an older node does with 404.
+   * Gives whether a node took it or refused it for good.
    * @param {number} unsent
    */
   async #tellAnyNode(unsent) {

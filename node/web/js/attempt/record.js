@@ -38,7 +38,6 @@
  * @property {import("../exam/undo.js").Taken | null} [taken] what was taken away from the item that is shown
  * @property {{at: number, wall: number}} [kept] when this was written: in district time, and by the device's own clock
  * @property {string} [title]
- * @property {boolean} [isOfExam] whether the sitting belongs to an exam, and not to a batch
  * @property {number} [left] how often the page was out of view
  * @property {any} [sealed] where the sealed paper is
  */

@@ -3,7 +3,7 @@
 /** @typedef {Pick<import("./player.js").Player, "medium" | "language" | "paper" | "attempt">} Reader */
 
 /**
- * The roster's medium, if the paper has it.
+ * The registration's medium, if the paper has it.
  * @param {Reader} reader
  */
 export const mediumOf = ({ medium, paper }) => paper.languages.find((language) => language === medium);

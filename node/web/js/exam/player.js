@@ -52,7 +52,7 @@
  * @typedef {object} Player
  * @property {Say} say
  * @property {string} language the page's
- * @property {string} [medium] the roster's
+ * @property {string} [medium] the registration's
  * @property {number} [watermark] the number that stands behind the questions
  * @property {Paper} paper
  * @property {Place[]} places in the candidate's order

@@ -55,8 +55,7 @@ export class Room {
   }
 
   get watermark() {
-    const { isOfExam, candidate } = this.attempt.record;
-    return isOfExam ? candidate : undefined;
+    return this.attempt.record.candidate;
   }
 
   /** Whether it is on the screen, and not handed in. */
@@ -90,7 +89,7 @@ export class Room {
     else this.#awaitPaper().catch((problem) => isOpen() && visit.cannotShow(problem));
     this.#toView();
     attempt.run();
-    if (attempt.record.isOfExam) watchLeaving(this);
+    watchLeaving(this);
     // The last resort must be at hand when nothing can be fetched any more.
     lastResort().catch(() => {});
     visit.bringPage().catch(() => {});

@@ -1,4 +1,4 @@
-// The medium and the electives that the roster has for a candidate, so that a mistake shows before the clock runs.
+// The medium and the electives that the registration has for a candidate, so that a mistake shows before the clock runs.
 import { lacksFont } from "../device/fonts.js";
 import { h } from "../dom.js";
 import { languageName } from "../question/languages.js";

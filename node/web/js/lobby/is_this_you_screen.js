@@ -5,7 +5,7 @@ import { showPhoto } from "./photo.js";
 /** @typedef {import("./visit.js").Visit} Visit */
 
 /**
- * What the roster tells of a candidate: the key of the word for it, and what it is. Pure.
+ * What the registration tells of a candidate: the key of the word for it, and what it is. Pure.
  * @param {import("./rules.js").Candidate} candidate
  */
 export function factsOf(candidate) {

@@ -1,4 +1,4 @@
-// What the roster grants a candidate with a disability, so that a mistake shows before the clock runs.
+// What the registration grants a candidate with a disability, so that a mistake shows before the clock runs.
 import { h } from "../dom.js";
 
 /** Those that this page has words for; a newer node may tell more. */

@@ -29,7 +29,6 @@ export async function openAttempt(visit, sitting, how) {
   const title = titleOf(sitting);
   const sealed = sitting.sealed ?? attempt.record.sealed;
   Object.assign(attempt.record, { title, sealed, name: candidate.name, roll: candidate.roll });
-  if (sitting.exam_title) attempt.record.isOfExam = true;
   await attempt.keep();
   // A page that is loaded anew goes on here.
   await storage.setSetting("active", { candidate: candidate.id, sitting: { id: sitting.id, title, sealed } });

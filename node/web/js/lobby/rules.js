@@ -15,7 +15,7 @@ const NEAR_MS = 120_000;
  * @property {number} opens District time, as are all instants.
  * @property {number} closes
  * @property {number} duration_ms Without extra time.
- * @property {number} [extra_ms] What the roster and the board give this candidate; nodes of the first release do not say.
+ * @property {number} [extra_ms] What the registration and the board give this candidate.
  * @property {number | null} [deadline] Once started.
  * @property {boolean} released
  * @property {Sealed | null} [sealed]
@@ -29,14 +29,14 @@ const NEAR_MS = 120_000;
  */
 /** @typedef {{url: string, bytes: number, hash: string}} Sealed Where a sealed paper is, and what it must be. */
 /**
- * @typedef {object} Candidate What the roster tells of who signed in.
+ * @typedef {object} Candidate What the registration tells of who signed in.
  * @property {number} id
  * @property {string} name
  * @property {string} roll
  * @property {number} district
  * @property {string} [centre]
  * @property {boolean} [photo] Whether the node has one.
- * @property {string[]} [needs] What the roster grants them.
+ * @property {string[]} [needs] What the registration grants them.
  * @property {string} [medium] The code of the language in which their questions open. A paper may lack it.
  * @property {string[]} [electives]
  */

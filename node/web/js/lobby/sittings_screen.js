@@ -85,7 +85,7 @@ class SittingsScreen {
     if (moving) this.start(moving, { isMove: true }).catch(visit.fault);
   }
 
-  /** The roster may be corrected while the candidate waits. */
+  /** The registration may be corrected while the candidate waits. */
   greet() {
     const { say, session: { candidate: { name, id, roll } } } = this.visit;
     setText(this.welcome, say("welcome", { name }));

@@ -99,7 +99,7 @@ export class Visit {
   }
 
   /**
-   * Takes what the roster says of the candidate now.
+   * Takes what the registration says of the candidate now.
    * @param {Session["candidate"]} told
    */
   correct(told) {

@@ -12,7 +12,7 @@ use protocol::{
 use super::bench::{Bench, HERE, HOUR_MS, PHONE, THERE, sitting};
 use crate::attempts::rules::{
     Elsewhere, MoreTime, ReleaseState, StartRequest, decide_board_time, decide_expiry, decide_extension,
-    decide_start, due_by_roster,
+    decide_start, due_by_registration,
 };
 
 const HOUR: u32 = HOUR_MS as u32;
@@ -51,7 +51,7 @@ fn start(
 fn follow(bench: &mut Bench, heard: &Amendment, extra_permille: u16, now: Instant) -> Vec<Event> {
     let amended = heard.apply(&sitting());
     let mut events = decide_board_time(&bench.state, &amended, heard.time, extra_permille, now);
-    let entitled = due_by_roster(
+    let entitled = due_by_registration(
         &bench.state,
         &heard.time.without_late_start(&amended),
         extra_permille,

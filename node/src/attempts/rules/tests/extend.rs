@@ -202,9 +202,9 @@ fn what_was_lost_and_what_somebody_is_entitled_to_add_up() {
 }
 
 #[test]
-fn a_disability_that_the_roster_says_after_the_start_lengthens_the_open_exam_once() {
+fn a_disability_that_is_registered_after_the_start_lengthens_the_open_exam_once() {
     let mut bench = Bench::started();
-    let due = |bench: &Bench, now| due_by_roster(&bench.state, &sitting(), THIRD, now);
+    let due = |bench: &Bench, now| due_by_registration(&bench.state, &sitting(), THIRD, now);
     let more = due(&bench, OPENS).unwrap();
     let event = decide_extension(&bench.state, &more, OPENS).unwrap();
     bench.apply(event.into_iter().collect(), HERE, OPENS);
@@ -212,7 +212,7 @@ fn a_disability_that_the_roster_says_after_the_start_lengthens_the_open_exam_onc
     assert_eq!(bench.state.merged.deadline(), Some(ends().plus_ms(third)));
     assert_eq!(due(&bench, OPENS), None, "twice is once");
     assert_eq!(
-        due_by_roster(&bench.state, &sitting(), 0, OPENS),
+        due_by_registration(&bench.state, &sitting(), 0, OPENS),
         None,
         "and nothing is taken back"
     );

@@ -1,20 +1,20 @@
 //! Locked computers: who is let in, what is recorded, and what the hall page shows of it.
 
 use protocol::{
-    exam::{Entrant, EntrantsPage, ExamId, batch_of},
+    exam::{EntrantsPage, ExamId},
     lock::{ExamLock, seb::Settings as Seb},
-    needs::{Need, Needs},
+    needs::Need,
 };
 use reqwest::Method;
 
 use super::*;
-use crate::http::tests::node::{Answer, ELSEWHERE, send};
+use crate::http::tests::node::{Answer, ELSEWHERE, EXAM, send};
 
 const BROWSER: &str = "Mozilla/5.0";
 const SECRET: Hash = Hash([8; 32]);
 
 fn lock(is_required: bool) -> ExamLock {
-    ExamLock::new(ExamId::of("tet"), is_required, SECRET)
+    ExamLock::new(ExamId::of(EXAM), is_required, SECRET)
 }
 
 fn stick(number: &str) -> String {
@@ -28,22 +28,16 @@ fn in_seb(lock: &ExamLock) -> Value {
 }
 
 impl School {
-    /// The morning's people sit the exam `tet`. Candidate 4 needs a reader.
+    /// Candidate 4 needs a reader.
     async fn with_exam(lock: Option<ExamLock>) -> Self {
         let school = Self::open().await;
-        let catalogue = school.node.feed.catalogue();
-        let entrant = |id| {
-            let one = catalogue.listed(None, CandidateId(id)).unwrap();
-            let (seat, choices) = (one.seat.unwrap().clone(), one.choices.clone());
-            let needs = Needs::from_iter((id == 4).then_some(Need::Reader));
-            Entrant::new(one.candidate.clone(), None, seat, choices, needs)
+        let (catalogue, exam) = (school.node.feed.catalogue(), ExamId::of(EXAM));
+        let entrant = |id| Entrant {
+            needs: Needs::from_iter((id == 4).then_some(Need::Reader)),
+            ..catalogue.entrant(exam, CandidateId(id)).unwrap().clone()
         };
-        let page = EntrantsPage::new(ExamId::of("tet"), 0, (1..=4).map(entrant).collect());
+        let page = EntrantsPage::new(exam, 0, PEOPLE.map(|one| entrant(one.0)).into());
         school.node.receive(Document::Entrants(page));
-        school.node.receive(Document::Sitting(Sitting {
-            batch: batch_of("tet"),
-            ..catalogue.sittings[&SittingId(1)].clone()
-        }));
         if let Some(lock) = lock {
             school.node.receive(Document::Lock(lock));
         }
@@ -136,7 +130,7 @@ async fn the_file_for_screen_readers_lets_in_only_those_who_need_a_reader() {
 async fn the_stick_and_this_exams_file_are_let_in_and_a_move_is_checked_too() {
     let school = School::with_exam(Some(lock(true))).await;
     let (meera, first) = (school.token("1").await, school.device_of(1).await);
-    let of_another_site = in_seb(&ExamLock::new(ExamId::of("tet"), true, Hash([9; 32])));
+    let of_another_site = in_seb(&ExamLock::new(ExamId::of(EXAM), true, Hash([9; 32])));
     let refused = school.start_with(&first, BROWSER, &of_another_site).await;
     assert_eq!(refused.problem(409), "lock-needed");
     school.tick();
@@ -307,18 +301,5 @@ async fn a_flood_of_unlocked_devices_leaves_room_for_staffs_entries_and_for_the_
     }
     school.start_with(&device, &stick("AA"), &json!({})).await.ok();
     assert_eq!(school.acts(&meera, 1).as_array().unwrap().len(), 61);
-    school.stop().await;
-}
-
-#[tokio::test]
-async fn a_sitting_by_batch_records_no_computer() {
-    let school = School::open().await;
-    let token = token_of(&school.start(1, 1).await);
-    school
-        .node
-        .post("attempt/heartbeat", &token, &json!({ "left": 1 }))
-        .await
-        .ok();
-    assert_eq!(school.acts(&school.token("1").await, 1), json!([]));
     school.stop().await;
 }

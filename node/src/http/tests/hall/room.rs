@@ -22,10 +22,7 @@ async fn the_view_has_everybody_who_sits_or_is_due_whatever_their_sitting() {
     };
     let (original, candidates) = (SittingId(1), [CandidateId(3)].into());
     school.node.receive(Document::Replacement(
-        Sitting {
-            batch: "morning".into(),
-            ..resit
-        },
+        resit,
         Replacement::Resit { original, candidates },
     ));
 
@@ -118,10 +115,7 @@ async fn the_longest_report_is_kept_whole_and_a_longer_one_is_refused() {
     }
     let written = school.record(&token, &[1], form("conduct", &long)).await.unwrap();
     assert_eq!(
-        columns(
-            &school.detail(&token, key(1, 1))["entries"],
-            &["id", "text", "report"]
-        ),
+        columns(&school.entries(&token, key(1, 1)), &["id", "text", "report"]),
         json!([[written["id"], long, report]])
     );
     school.stop().await;

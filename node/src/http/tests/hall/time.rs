@@ -49,10 +49,7 @@ async fn time_for_the_hall_comes_on_top_of_what_one_got_before() {
     );
     assert_eq!(refusals(&given), json!([[3, "not-begun"]]));
     assert_eq!(
-        columns(
-            &school.detail(&token, key(1, 1))["entries"],
-            &["added_ms", "minutes"]
-        ),
+        columns(&school.entries(&token, key(1, 1)), &["added_ms", "minutes"]),
         json!([[600_000, 10], [300_000, 15]])
     );
 
@@ -69,7 +66,7 @@ async fn time_for_the_hall_comes_on_top_of_what_one_got_before() {
 }
 
 #[tokio::test]
-async fn an_entitlement_adds_to_the_rosters_and_a_total_says_when_it_adds_nothing() {
+async fn an_entitlement_adds_to_the_registered_one_and_a_total_says_when_it_adds_nothing() {
     let school = School::open().await;
     let token = school.token("1").await;
     school.start(1, 2).await;
@@ -79,7 +76,7 @@ async fn an_entitlement_adds_to_the_rosters_and_a_total_says_when_it_adds_nothin
         columns(&total["extended"], &["added_ms", "already"]),
         json!([[0, true]])
     );
-    assert_eq!(school.detail(&token, key(1, 2))["entries"], json!([]));
+    assert_eq!(school.entries(&token, key(1, 2)), json!([]));
     school
         .add(&token, new_id(), &[2], 5, json!({ "entitled": true }))
         .await;
@@ -123,7 +120,7 @@ async fn a_repeated_request_adds_nothing_twice_whatever_the_other_node_has_heard
         first.hear(&other, key(1, candidate)).await;
         assert_eq!(first.lost_minutes(&token, candidate), 5);
         for node in [&first, &other] {
-            let entries = &node.detail(&token, key(1, candidate))["entries"];
+            let entries = &node.entries(&token, key(1, candidate));
             assert_eq!(columns(entries, &["act"]), json!([["more-time"]]));
         }
     }
@@ -135,11 +132,8 @@ async fn a_repeated_request_adds_nothing_twice_whatever_the_other_node_has_heard
 async fn a_command_means_the_exam_that_was_begun_last_and_none_before_it() {
     let school = School::open().await;
     let token = school.token("1").await;
-    for id in [3, 4] {
-        let morning = school.node.feed.catalogue().sittings[&SittingId(1)].clone();
-        let id = SittingId(id);
-        school.node.receive(Document::Sitting(Sitting { id, ..morning }));
-    }
+    school.node.add_exam(3);
+    school.node.add_exam(4);
     let ask = async || {
         let form = ExtendForm {
             candidates: vec![CandidateId(1)],

@@ -2,14 +2,16 @@
 
 use bytes::Bytes;
 use protocol::{
-    exam::{Entrant, EntrantsPage, ExamId, batch_of},
+    exam::{EntrantsPage, ExamId, batch_of},
     feed::TestNotice,
-    needs::Needs,
 };
 use upkeep::RestartBlocker;
 
 use super::*;
-use crate::attempts::{restart_blockers, wall};
+use crate::{
+    attempts::{restart_blockers, wall},
+    feed::tests::entrant,
+};
 
 const MARKS: &str = "https://marks.example/";
 const TESTS: [(&str, u32); 2] = [("test-a", 11), ("test-b", 12)];
@@ -36,17 +38,9 @@ impl School {
             let person = Candidate {
                 id,
                 name: format!("Person {id}"),
-                batch: String::new(),
                 code_hash: access_code_hash(&Hash::blake3(b"code key"), id, &CODE.replace('-', "")),
                 ..catalogue.person(CandidateId(1)).unwrap().clone()
             };
-            let entrant = Entrant::new(
-                person,
-                None,
-                Seat::default(),
-                Choices::default(),
-                Needs::default(),
-            );
             let sitting = Sitting {
                 id: SittingId(number),
                 batch: batch_of(name),
@@ -57,7 +51,7 @@ impl School {
             for document in [
                 Document::Test(exam, TestNotice::new(true, number == 11, Some(MARKS.into()))),
                 Document::ExamTitle(exam, name.into()),
-                Document::Entrants(EntrantsPage::new(exam, 0, vec![entrant])),
+                Document::Entrants(EntrantsPage::new(exam, 0, vec![entrant(person)])),
                 Document::Sitting(sitting),
             ] {
                 school.node.receive(document);

@@ -65,8 +65,7 @@ pub struct AnswersFile {
     /// The latest response to each item that was answered at this device, whether or not a node has confirmed it. The
     /// page may leave out those that a node refused.
     pub responses: Vec<LocalResponse>,
-    /// The responses of the attempt's other epochs, which a node had sent to this device. Older pages omit this field,
-    /// and older nodes ignore it.
+    /// The responses of the attempt's other epochs, which a node had sent to this device. Files of earlier releases lack it.
     #[serde(default)]
     pub told: Vec<RemoteResponse>,
     /// The id of the submission, if the candidate has confirmed the hand-in.
@@ -113,14 +112,6 @@ pub struct RemoteResponse {
     #[serde(default)]
     pub marked: bool,
 }
-
-/// The former name of [`LocalResponse`].
-#[deprecated(since = "0.2.0", note = "renamed to `LocalResponse`")]
-pub type KeptResponse = LocalResponse;
-
-/// The former name of [`RemoteResponse`].
-#[deprecated(since = "0.2.0", note = "renamed to `RemoteResponse`")]
-pub type ToldResponse = RemoteResponse;
 
 /// Why an answers file cannot be opened or sealed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

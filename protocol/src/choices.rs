@@ -41,7 +41,7 @@ pub struct InvalidElective;
 /// The electives of one candidate.
 pub type Electives = BTreeSet<Elective>;
 
-/// The roster's columns `medium` and `electives`. The default is to have chosen nothing.
+/// The list's columns `medium` and `electives`. The default is to have chosen nothing.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Choices {
     /// The code of the language in which questions are first shown. May be empty.
@@ -50,8 +50,7 @@ pub struct Choices {
     pub electives: Electives,
 }
 
-/// The choices of the candidates on one [`crate::feed::RosterPage`]. They are a separate document, so that older nodes
-/// can still decode the roster page.
+/// The choices of the candidates on one [`crate::feed::RosterPage`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ChoicesPage {
     /// The number of the roster page.
@@ -106,7 +105,7 @@ impl fmt::Display for Elective {
     }
 }
 
-/// Formats electives as in a roster's cell: `lang1-urdu, science`.
+/// Formats electives as in a list's cell: `lang1-urdu, science`.
 pub fn listed(electives: &Electives) -> String {
     electives
         .iter()

@@ -14,7 +14,6 @@ const STICK_CHARS_MAX: usize = 32;
 /// The kiosk software that a computer reports running. Its JSON names are a stored format.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(tag = "lock", rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Lock {
     /// An ordinary browser.
     None,
@@ -31,7 +30,6 @@ pub enum Lock {
 
 /// The computer at which an attempt was started, or to which it was moved. Its JSON names are a stored format.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Computer {
     /// The device's tag within this attempt.
     pub device: DeviceTag,
@@ -71,7 +69,7 @@ impl Lock {
 }
 
 impl Computer {
-    /// Creates a value. Other crates need this because the struct is non-exhaustive.
+    /// Creates a value.
     pub fn new(device: DeviceTag, address: IpAddr, lock: Lock) -> Self {
         Self {
             device,

@@ -13,9 +13,8 @@ use crate::{
     sitting::Sitting,
 };
 
-/// The prefix of [`Sitting::batch`] that marks a sitting as part of an exam. The exam's name follows it. No version
-/// accepts a control character in a candidate's batch, so a version that predates exams admits nobody to these
-/// sittings.
+/// The prefix of [`Sitting::batch`] that marks a sitting as part of an exam. The exam's name follows it. No release
+/// accepted a control character in a candidate's batch, so no sitting by batch has it.
 const BATCH_PREFIX: char = '\u{1f}';
 
 /// The maximum number of registrations in one feed document. At their maximum size, that many fill two thirds of a
@@ -30,7 +29,6 @@ pub struct ExamId(pub u64);
 
 /// A candidate's registration for an exam, as the nodes of their site receive it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Entrant {
     /// The candidate, with an empty `batch`.
     pub candidate: Candidate,
@@ -46,7 +44,6 @@ pub struct Entrant {
 
 /// One page of an exam's registrations at one site.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct EntrantsPage {
     /// The exam that the registrations are for.
     pub exam: ExamId,
@@ -59,7 +56,6 @@ pub struct EntrantsPage {
 /// Identifies a signed edition (version) of an exam's answer sheets. It is the feed key of an [`EditionNotice`], so a
 /// node lists it each time it connects. A centre restored from a backup thus learns which editions it had signed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct SignedEdition {
     /// The exam whose answer sheets were signed.
     pub exam: ExamId,
@@ -71,7 +67,6 @@ pub struct SignedEdition {
 
 /// Tells nodes that an exam was closed, or that its answer sheets were changed by an exception after the close.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct EditionNotice {
     /// The edition that the centre has signed.
     pub edition: SignedEdition,
@@ -124,7 +119,7 @@ impl ExamId {
 }
 
 impl Entrant {
-    /// Creates a value. Other crates need this because the struct is non-exhaustive.
+    /// Creates a value.
     pub fn new(
         candidate: Candidate,
         sitting: Option<SittingId>,
@@ -150,8 +145,8 @@ impl EntrantsPage {
 }
 
 impl Sitting {
-    /// Returns the name of the exam that this sitting, reserve or resit belongs to, or `None` if it belongs to no exam
-    /// and admits candidates by their roster batch.
+    /// Returns the name of the exam that this sitting, reserve or resit belongs to, or `None` if it belongs to no exam:
+    /// a drill, or a sitting by batch that an earlier release planned.
     pub fn exam_name(&self) -> Option<&str> {
         name_in(&self.batch)
     }

@@ -78,7 +78,7 @@ pub enum Document {
     District(District) = 0,
     /// The site's nodes and the cluster's coordinators.
     Directory(Directory) = 1,
-    /// A page of the roster: at most [`crate::limits::ROSTER_PAGE_MAX`] candidates.
+    /// A page of the roster. Releases up to 0.8.0 sent it with its needs, seats and choices. Nodes ignore all four.
     Roster(RosterPage) = 2,
     /// A sitting at this site.
     Sitting(Sitting) = 3,
@@ -86,7 +86,7 @@ pub enum Document {
     Paper(PaperNotice) = 4,
     /// The key of a released paper.
     Release(Release) = 5,
-    /// The hashes of the data that a node must have, and the program versions that may serve a sitting.
+    /// The hashes of the data that a node must have to serve a sitting.
     Gate(SittingGate) = 6,
     /// The check value by which a node recognises a paper's key.
     Check(KeyCheck) = 7,
@@ -253,9 +253,9 @@ impl Document {
 pub struct District {
     /// The id by which all other documents refer to the district.
     pub id: DistrictId,
-    /// The name that rosters and commands use for the district.
+    /// The name that lists and commands use for the district.
     pub name: String,
-    /// The key under which candidates' tokens are sealed. Each [site](crate::site) has its own once the upgrade to 0.5 is finished.
+    /// The key under which candidates' tokens are sealed. Each [site](crate::site) has its own.
     pub token_key: Hash,
     /// The key under which access codes are first hashed. It is the same in the whole cluster.
     pub code_key: Hash,
@@ -286,7 +286,7 @@ impl std::fmt::Debug for FormerTokenKey {
 /// The addresses and keys of nodes and coordinators.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Directory {
-    /// The nodes of the receiving node's site. Until the upgrade to 0.5 is finished, it lists all nodes of the cluster.
+    /// The nodes of the receiving node's site.
     pub nodes: Vec<NodeEntry>,
     /// The coordinators that a node may dial.
     pub coordinators: Vec<CoordinatorEntry>,
@@ -327,8 +327,7 @@ pub struct RosterPage {
     pub candidates: Vec<Candidate>,
 }
 
-/// The accommodations of the candidates on one [`RosterPage`]. They are a separate document, so that older nodes can
-/// still decode the roster page.
+/// The accommodations of the candidates on one [`RosterPage`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NeedsPage {
     /// The number of the roster page.

@@ -1,19 +1,16 @@
-//! A sitting's gate: the data that a node must have, and the program versions that may serve the sitting. The centre
-//! computes it for each site, and a node compares it with what is on its disk. Both report why a node is not ready.
-//! This code is pure.
+//! A sitting's gate: the data that a node must have before it serves the sitting. The centre computes it for each site,
+//! and a node compares it with what is on its disk. Both report why a node is not ready. This code is pure.
 
 use serde::{Deserialize, Serialize};
 
 use crate::{
     codec,
     hash::Hash,
-    ids::{CandidateId, DistrictId, SittingId},
+    ids::{CandidateId, SittingId},
     outline::Outline,
-    roster::Candidate,
-    sitting::Sitting,
 };
 
-/// What a node at one site needs before it may serve a sitting: data with these hashes, and an allowed program version.
+/// What a node at one site needs before it may serve a sitting: data with these hashes.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SittingGate {
     /// The sitting that these requirements apply to.
@@ -24,7 +21,7 @@ pub struct SittingGate {
     pub outline: Hash,
     /// The `extra_times_hash` of the sitting's candidates at the site.
     pub accommodations: Hash,
-    /// The versions of the node's program that may serve the sitting.
+    /// Part of the stored format. Nodes ignore it, because an installation runs one version.
     pub versions: VersionRange,
 }
 
@@ -74,27 +71,6 @@ impl VersionRange {
             .map(|bound| bound.parse::<Version>())
             .try_for_each(|bound| bound.map(drop))
     }
-
-    /// Returns why the version `program` is not allowed, or `None` if it is in the range.
-    pub fn refuses(&self, program: &str) -> Option<String> {
-        let Ok(own) = program.parse::<Version>() else {
-            return Some(format!("this program's version `{program}` cannot be compared"));
-        };
-        let bound = |text: &str| text.parse::<Version>().ok();
-        if bound(&self.min).is_some_and(|min| own < min) {
-            return Some(format!(
-                "this program is {program}, {} or newer is required: update it",
-                self.min
-            ));
-        }
-        if bound(&self.max).is_some_and(|max| own > max) {
-            return Some(format!(
-                "this program is {program}, {} or older is required: install that",
-                self.max
-            ));
-        }
-        None
-    }
 }
 
 /// Returns the BLAKE3 hash of the encoded outline.
@@ -103,19 +79,7 @@ pub fn outline_hash(outline: &Outline) -> Hash {
     Hash::blake3(&bytes)
 }
 
-/// Hashes the extra times of the candidates who take `sitting` in `district`. `candidates` are all candidates of the
-/// district, in any order.
-pub fn accommodations_hash<'a>(
-    sitting: &Sitting,
-    district: DistrictId,
-    candidates: impl Iterator<Item = &'a Candidate>,
-) -> Hash {
-    let theirs = candidates.filter(|one| one.district == district && sitting.includes(district, &one.batch));
-    extra_times_hash(theirs.map(|one| (one.id, one.extra_permille)))
-}
-
-/// Hashes pairs of candidate and extra time, given in any order. Unlike [`accommodations_hash`], it does not filter
-/// them.
+/// Hashes pairs of candidate and extra time, given in any order.
 pub fn extra_times_hash(candidates: impl Iterator<Item = (CandidateId, u16)>) -> Hash {
     let mut theirs: Vec<(u32, u16)> = candidates.map(|(id, extra)| (id.0, extra)).collect();
     theirs.sort_unstable();
@@ -133,18 +97,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn versions_compare_by_number_and_a_range_says_what_to_do() {
-        let range = VersionRange {
-            min: "1.9.0".into(),
-            max: "1.10.2".into(),
-        };
-        for allowed in ["1.9.0", "1.10.0", "1.10.2-rc1"] {
-            assert_eq!(range.refuses(allowed), None, "{allowed}");
-        }
-        assert!(range.refuses("1.8.9").is_some_and(|why| why.contains("update")));
-        assert!(range.refuses("1.11.0").is_some_and(|why| why.contains("older")));
-        assert!(range.refuses("new").is_some());
-        assert_eq!(VersionRange::default().refuses("0.0.1"), None);
+    fn versions_compare_by_number() {
+        let version = |text: &str| text.parse::<Version>().unwrap();
+        assert!(version("1.9.0") < version("1.10.0"));
+        assert_eq!(version("1.10.2-rc1"), version("1.10.2"));
         let wrong = VersionRange {
             min: "1.x".into(),
             max: String::new(),
@@ -154,16 +110,8 @@ mod tests {
 
     #[test]
     fn extra_time_of_one_candidate_changes_the_hash_and_their_order_does_not() {
-        let candidate = |id, extra_permille| Candidate {
-            id: CandidateId(id),
-            district: DistrictId(1),
-            name: String::new(),
-            roll: String::new(),
-            batch: String::new(),
-            extra_permille,
-            code_hash: Hash::ZERO,
-        };
-        let hash = |list: &[Candidate]| accommodations_hash(&Sitting::sample(), DistrictId(1), list.iter());
+        let candidate = |id, extra_permille| (CandidateId(id), extra_permille);
+        let hash = |list: &[(CandidateId, u16)]| extra_times_hash(list.iter().copied());
         let plain = hash(&[candidate(1, 0), candidate(2, 0)]);
         assert_eq!(plain, hash(&[candidate(2, 0), candidate(1, 0)]));
         assert_ne!(plain, hash(&[candidate(1, 0), candidate(2, 334)]));

@@ -34,7 +34,7 @@ const DAY_MS: i64 = 86_400_000;
 /// give out a replacement code by telephone.
 pub const GENERATIONS_AHEAD: u32 = 3;
 
-/// A room in a district. The default value is the hall of everybody for whom the roster names neither a venue nor a
+/// A room in a district. The default value is the hall of everybody for whom the list names neither a venue nor a
 /// hall.
 #[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Hall {
@@ -58,8 +58,7 @@ pub struct Seat {
     pub label: String,
 }
 
-/// The seats of the candidates on one [`crate::feed::RosterPage`]. They are a separate document, so that older nodes
-/// can still decode the roster page.
+/// The seats of the candidates on one [`crate::feed::RosterPage`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SeatsPage {
     /// The number of the roster page.
@@ -70,7 +69,6 @@ pub struct SeatsPage {
 
 /// How often the board has replaced the invigilators' sign-in codes for a district's halls.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct HallCodes {
     /// The generation (number of replacements) of each hall's code on each day. A pair that is not listed has
     /// generation 0.

@@ -20,7 +20,6 @@ pub struct HistoryId(pub u64);
 
 /// One line of a centre's Raft entries. The default is the first history, which replaces nothing.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct History {
     /// The id that was drawn when the history began.
     pub id: HistoryId,

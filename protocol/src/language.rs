@@ -1,4 +1,4 @@
-//! The languages that can be given by name in rosters and file names: the state's nine mediums of instruction, and
+//! The languages that can be given by name in lists and file names: the state's nine mediums of instruction, and
 //! other languages of its schools. A paper may also use any other code.
 
 /// A language that Pariksha knows by name.

@@ -22,7 +22,7 @@ pub const BLOB_CHUNK_BYTES: usize = 64 * 1024;
 /// The maximum size of a blob, such as a sealed paper or an image.
 pub const BLOB_BYTES_MAX: usize = 16 * 1024 * 1024;
 
-/// The maximum number of candidates in one roster document.
+/// The maximum number of candidates in one command, and in one page of an old roster.
 pub const ROSTER_PAGE_MAX: usize = 500;
 
 /// The maximum number of items in one paper.

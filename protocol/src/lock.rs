@@ -12,7 +12,6 @@ use crate::{exam::ExamId, hash::Hash};
 /// Whether an exam requires locked-down computers, as a site's nodes receive it. An exam without this document does
 /// not.
 #[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct ExamLock {
     /// The exam. The setting applies to all its sittings, reserves and resits.
     pub exam: ExamId,
@@ -24,7 +23,7 @@ pub struct ExamLock {
 }
 
 impl ExamLock {
-    /// Creates a value. Other crates need this because the struct is non-exhaustive.
+    /// Creates a value.
     pub fn new(exam: ExamId, is_required: bool, secret: Hash) -> Self {
         Self {
             exam,

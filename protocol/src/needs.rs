@@ -43,7 +43,7 @@ impl Need {
         Self::Reader,
     ];
 
-    /// Returns the need's name in rosters and in JSON.
+    /// Returns the need's name in lists and in JSON.
     pub fn name(self) -> &'static str {
         match self {
             Self::Time => "time",
@@ -67,7 +67,7 @@ impl Need {
     }
 }
 
-/// Formats needs as in a roster's cell: `scribe, letters`.
+/// Formats needs as in a list's cell: `scribe, letters`.
 pub fn listed(needs: &Needs) -> String {
     needs
         .iter()
@@ -76,7 +76,7 @@ pub fn listed(needs: &Needs) -> String {
         .join(", ")
 }
 
-/// Returns the accommodations that nodes noted from the roster while the attempt was open, even if the roster no longer
+/// Returns the accommodations that nodes noted from the list while the attempt was open, even if the list no longer
 /// lists them.
 pub fn noted(attempt: &MergedAttempt) -> Needs {
     let is_noted = |need: &Need| attempt.incidents.contains_key(&need.id());

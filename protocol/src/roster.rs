@@ -7,7 +7,7 @@ use crate::{
     ids::{CandidateId, DistrictId},
 };
 
-/// One person on the roster or registered for an exam, as their site's nodes know them.
+/// One person registered for an exam, as their site's nodes know them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Candidate {
     /// The number on the admit card.
@@ -18,7 +18,7 @@ pub struct Candidate {
     pub name: String,
     /// The roll number to display.
     pub roll: String,
-    /// The candidate's batch, or empty for none.
+    /// The candidate's batch on an old roster. It is empty for an exam's entrant.
     pub batch: String,
     /// Extra time in thousandths of a sitting's duration.
     pub extra_permille: u16,

@@ -29,7 +29,6 @@ pub struct Site {
 /// What a node knows of its site in addition to [`crate::feed::District`]. The token key in that document is also
 /// specific to the site.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct SiteInfo {
     /// The node's site, which never changes.
     pub site: Site,
@@ -66,7 +65,7 @@ impl fmt::Display for Site {
 }
 
 impl SiteInfo {
-    /// Creates a value. Other crates need this because the struct is non-exhaustive.
+    /// Creates a value.
     pub fn new(site: Site, venue: String, code_key: Hash) -> Self {
         Self {
             site,

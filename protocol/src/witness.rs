@@ -51,12 +51,6 @@ impl<W> Default for Witnesses<W> {
 }
 
 impl<W: Copy + Ord> Witnesses<W> {
-    /// The former name of [`Self::record`].
-    #[deprecated(since = "0.2.0", note = "renamed to `record`")]
-    pub fn hear(&mut self, who: W, word: ClockEstimate) {
-        self.record(who, word);
-    }
-
     /// Stores `word` as the latest reading of the clock `who`, replacing its earlier reading.
     pub fn record(&mut self, who: W, word: ClockEstimate) {
         if self.words.len() >= WORDS_MAX && !self.words.contains_key(&who) {

@@ -40,7 +40,6 @@ pub struct UnknownZone(String);
 
 /// Why a typed date and time is no single instant.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum LocalTimeError {
     /// The text is not of the form `2027-01-31T09:00`.
     #[error("this is not a date with a time")]

@@ -18,7 +18,6 @@ use crate::{
 /// The list applies only to documents whose revision is older than the list's. A document that is needed again returns
 /// with a higher revision.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Retired {
     /// The retired sittings. This covers their [`DocumentKey::Amendment`] and [`DocumentKey::Gate`] documents too.
     pub sittings: BTreeSet<SittingId>,

@@ -9,7 +9,6 @@ use crate::{exam::ExamId, sitting::Sitting, time::Instant};
 
 /// Tells a district's own nodes that an exam is a test.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct TestNotice {
     /// Whether an examiner owns the test, so that it is kept apart from the board's exams. It is `false` for a test of
     /// one PC's sole officer.
@@ -23,7 +22,6 @@ pub struct TestNotice {
 /// Retires every test that is not listed here, whose notice is older than this document, and whose sittings were all
 /// planned to close before `before`. A test that is missing from the feed and not that old was lost in a restore.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct RetiredTests {
     /// The time before which the retired tests were last used.
     pub before: Instant,
@@ -33,7 +31,6 @@ pub struct RetiredTests {
 
 /// Selects all documents of some tests.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct TestDocuments {
     /// The selected tests.
     pub exams: BTreeSet<ExamId>,
@@ -42,7 +39,7 @@ pub struct TestDocuments {
 }
 
 impl TestNotice {
-    /// Creates a value. Other crates need this because the struct is non-exhaustive.
+    /// Creates a value.
     pub fn new(is_walled: bool, closes_itself: bool, marks_url: Option<String>) -> Self {
         Self {
             is_walled,
@@ -53,7 +50,7 @@ impl TestNotice {
 }
 
 impl RetiredTests {
-    /// Creates a value. Other crates need this because the struct is non-exhaustive.
+    /// Creates a value.
     pub fn new(before: Instant, current: BTreeSet<ExamId>) -> Self {
         Self { before, current }
     }

@@ -9,7 +9,6 @@ use crate::choices::{self, Electives};
 
 /// The corrected values. A field that is `None` stays unchanged.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Correction {
     /// The code of the new medium's language.
     #[serde(skip_serializing_if = "Option::is_none")]

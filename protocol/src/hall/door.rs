@@ -6,7 +6,6 @@ use serde::Serialize;
 /// A disagreement between a candidate's attendance mark and their attempt, which staff must look into.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum DoorCase {
     /// The candidate has begun, but is marked absent.
     BegunAbsent,
@@ -18,7 +17,6 @@ pub enum DoorCase {
 
 /// How far a candidate has got with a sitting.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Progress {
     /// The candidate may still begin, or the sitting was cancelled.
     Waiting,

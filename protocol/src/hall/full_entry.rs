@@ -1,6 +1,4 @@
-//! Hall entries with all their details. [`Act`] is part of a released API and cannot gain variants or fields, so newer
-//! kinds of entry are [`Deed`]s. An older program reads the fields that it knows, and stores the rest like any other
-//! note.
+//! Hall entries with all their details. A [`Deed`] is an [`Act`] or one of the further kinds of entry.
 //!
 //! **No text is truncated.** An entry that is too long for one note is stored in parts, followed by a short head note
 //! that names the parts.
@@ -30,13 +28,12 @@ pub const WITNESS_CHARS_MAX: usize = 200;
 
 /// The prefix of a note that contains one part of a long entry. It is stored in logs, so never change it.
 const PART: &str = "continued: ";
-/// The number of characters of a reason that a long entry's head note keeps, for older programs. This fits into a note
-/// even if JSON escapes every character.
+/// The number of characters of a reason that a long entry's head note keeps, in case its parts are lost. This fits
+/// into a note even if JSON escapes every character.
 const HEAD_CHARS_MAX: usize = 30;
 
 /// One action or measurement in a hall, with all its details. Its JSON names are a stored format.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct FullEntry {
     /// When it happened, in district time.
     pub at: Instant,
@@ -50,7 +47,6 @@ pub struct FullEntry {
 /// What a [`FullEntry`] records.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "act", rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Deed {
     /// An incident. Every incident is parsed as this variant, never as [`Act::Incident`].
     Incident {
@@ -105,7 +101,7 @@ pub enum Deed {
     /// Staff have replaced the photo by which they recognise the candidate. It is stored under the planned sitting,
     /// even if a reserve sitting replaces it.
     PhotoReplaced,
-    /// Any other kind of entry, in the older [`Act`] form.
+    /// Any other kind of entry, as an [`Act`].
     #[serde(untagged)]
     Act(Act),
 }
@@ -113,7 +109,6 @@ pub enum Deed {
 /// The details of a report of unfair means, in addition to the incident's text.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct Report {
     /// What was found or taken from the candidate.
     pub found: String,
@@ -129,7 +124,6 @@ pub struct Report {
     "a text has at most {TEXT_CHARS_MAX} characters, and a report at most {WITNESSES_MAX} witnesses of {WITNESS_CHARS_MAX} characters each; \
      shorten it, or write a second entry"
 )]
-#[non_exhaustive]
 pub struct TooLong;
 
 /// The head note of a long entry, stored under the entry's own id.
@@ -154,7 +148,7 @@ struct Parts {
 // === impl FullEntry ===
 
 impl FullEntry {
-    /// Creates an entry. Other crates need this because the struct is non-exhaustive.
+    /// Creates an entry.
     pub fn new(at: Instant, by: String, deed: impl Into<Deed>) -> Self {
         Self {
             at,
@@ -301,7 +295,7 @@ impl Deed {
         }
     }
 
-    /// Returns the shortened [`Act`] for a long entry's head note, or `None` if older programs have no equivalent.
+    /// Returns the shortened [`Act`] for a long entry's head note, or `None` if the deed has no short form.
     fn short_act(&self) -> Option<Act> {
         let mut act = match self.clone() {
             Self::Incident { kind, .. } => Act::Incident { kind },
@@ -345,7 +339,7 @@ impl From<Act> for Deed {
 }
 
 impl Report {
-    /// Creates a report. Other crates need this because the struct is non-exhaustive.
+    /// Creates a report.
     pub fn new(found: String, statement: String, witnesses: Vec<String>) -> Self {
         Self {
             found,

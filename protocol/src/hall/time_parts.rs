@@ -9,11 +9,10 @@ use crate::{amendment::BoardTime, deadline, ids::GrantId, merge::MergedAttempt, 
 /// The components of a candidate's time, in milliseconds. For a begun attempt, [`Self::total_ms`] is the time from its
 /// start to its deadline.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct TimeParts {
     /// The sitting's planned duration.
     pub duration_ms: u32,
-    /// Extra time for a disability, from the roster or the registration.
+    /// Extra time for a disability, from the registration.
     pub roster_ms: u32,
     /// Further time for a disability, granted in the hall.
     pub entitled_ms: u32,
@@ -54,7 +53,7 @@ impl TimeParts {
         let plain = deadline::at_start(&board.without_late_start(sitting), start.at, 0);
         let at_start_ms = unsigned(start.deadline.since_ms(plain));
         let entitled_ms = at_start_ms.saturating_add(attempt.entitled_ms());
-        // One grant covers both kinds of disability time added after the start, from the roster and from the hall.
+        // One grant covers both kinds of disability time added after the start, from the registration and from the hall.
         // Split it here.
         let roster_ms = due_ms.clamp(at_start_ms, entitled_ms);
         let began_with_ms = start.deadline.since_ms(start.at) - i64::from(at_start_ms);
@@ -98,7 +97,7 @@ impl TimeParts {
 
     fn additions(&self) -> [(u32, &'static str); 5] {
         [
-            (self.roster_ms, "by the roster"),
+            (self.roster_ms, "as registered"),
             (self.entitled_ms, "for a disability, given in the hall"),
             (self.lost_ms, "for lost time"),
             (self.board_ms, "from the board"),
@@ -107,7 +106,7 @@ impl TimeParts {
     }
 }
 
-/// Formats the breakdown as, for example, `68 min = 60 min + 7 min by the roster + 1 min for lost time`, or just
+/// Formats the breakdown as, for example, `68 min = 60 min + 7 min as registered + 1 min for lost time`, or just
 /// `60 min`.
 impl fmt::Display for TimeParts {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -156,9 +155,9 @@ mod tests {
             }
             .to_string()
         };
-        assert_eq!(said(60, 0), "80 min = 60 min + 20 min by the roster");
+        assert_eq!(said(60, 0), "80 min = 60 min + 20 min as registered");
         assert!(
-            said(150, 5 * MINUTE - 6_000).starts_with("205 min = 150 min + 50 min by the roster + 5 min for")
+            said(150, 5 * MINUTE - 6_000).starts_with("205 min = 150 min + 50 min as registered + 5 min for")
         );
         assert!(said(10, 0).contains("+ 3 min 20 s"));
     }
@@ -193,7 +192,7 @@ mod tests {
                 [100, 100],
                 &[(GrantId::ENTITLED_TIME, 4), (GrantId::EXTRA_TIME, 1)]
             ),
-            "82 min = 70 min + 7 min by the roster + 4 min for a disability, given in the hall + 1 min for lost time"
+            "82 min = 70 min + 7 min as registered + 4 min for a disability, given in the hall + 1 min for lost time"
         );
         assert_eq!(
             parts(
@@ -201,7 +200,7 @@ mod tests {
                 [0, 100],
                 &[(GrantId::ENTITLED_TIME, 7), (GrantId::BOARD_TIME, 2)]
             ),
-            "69 min = 70 min + 7 min by the roster + 2 min from the board - 10 min for beginning late"
+            "69 min = 70 min + 7 min as registered + 2 min from the board - 10 min for beginning late"
         );
     }
 }

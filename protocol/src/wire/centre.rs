@@ -156,7 +156,6 @@ pub enum Up {
 /// Where all logs of one node ended at one instant. Copies that reach these ends contain every record that the node had
 /// made by then.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct LogEnds {
     /// The node that reported its logs' ends.
     pub node: NodeId,

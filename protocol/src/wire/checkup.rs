@@ -13,7 +13,6 @@ pub const FAULT_BYTES_MAX: usize = 300;
 
 /// The result of a node's checkup, sent as [`super::centre::Up::Checkup`]. The default means no faults and no drill.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Checkup {
     /// The faults as English sentences, except those that [`super::centre::Up::NotReady`] already reports.
     pub faults: Vec<String>,

@@ -20,10 +20,9 @@ pub const CLOCK_OFF_MS_MAX: u64 = 60_000;
 
 /// How well a node is prepared, sent as [`super::centre::Up::Preparation`]. The default means that nothing is prepared.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Preparation {
-    /// The unclosed sittings whose roster the node has. Each comes with the
-    /// [`accommodations`](crate::gate::SittingGate::accommodations) hash that the roster matches. At most
+    /// The unclosed sittings whose candidates the node has. Each comes with the
+    /// [`accommodations`](crate::gate::SittingGate::accommodations) hash that its list matches. At most
     /// [`super::centre::HEALTH_SITTINGS_MAX`].
     pub rosters: Vec<(SittingId, Hash)>,
     /// When the node's browser-trusted certificate expires, or `None` if it has only the certificate from the cluster's
@@ -38,7 +37,6 @@ pub struct Preparation {
 
 /// How a drill ended.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct DrillOutcome {
     /// When the drill began.
     pub at: Instant,

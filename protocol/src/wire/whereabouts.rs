@@ -6,7 +6,6 @@ use serde::{Deserialize, Serialize};
 
 /// The venue and seat of the earliest sitting that a candidate can still begin. A field is empty if it is not known.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Whereabouts {
     /// The district's name.
     pub district: String,

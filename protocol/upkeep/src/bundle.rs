@@ -1,7 +1,7 @@
 //! The `support-bundle` command. It collects what an engineer needs to know about a machine into one text file, which
 //! the sender can read first.
 //!
-//! It opens no log of answers, no roster and no key. From the data directory, it includes only the sizes of the
+//! It opens no log of answers, no list of candidates and no key. From the data directory, it includes only the sizes of the
 //! folders.
 
 use std::{

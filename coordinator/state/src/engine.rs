@@ -11,4 +11,3 @@ pub(crate) mod needs;
 pub(crate) mod pack;
 pub(crate) mod refold;
 pub(crate) mod restore;
-pub(crate) mod retired;

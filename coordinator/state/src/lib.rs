@@ -11,8 +11,8 @@
 //! and the receiver fetches the frames that it lacks.
 //!
 //! The modules form layers, and each uses only those listed before it: `model` (commands, effects and rejections);
-//! `storage`, which turns every change into a row; `tables`; [`State`], which contains all tables; `subjects`; and,
-//! side by side, `engine` (which applies commands) and `query`.
+//! `storage`, which turns every change into a row; `tables`; [`State`], which contains all tables; `subjects`;
+//! `retired`, with the commands that only old logs hold; and, side by side, `engine` (which applies commands) and `query`.
 //!
 //! # `subjects` or `tables`
 //!
@@ -20,7 +20,7 @@
 //! tables, queries, audit wording and golden bytes. This file alone lists the subjects: see [`SubjectCommand`].
 //!
 //! `tables` has the core that all subjects read: the registry of machines, papers and sittings, the ledger of logs, the
-//! attempts, marks, scores and the audit log. Their commands are variants of [`Command`] itself, with rules in
+//! attempts, marks and the audit log. Their commands are variants of [`Command`] itself, with rules in
 //! `engine::apply` and reads in `query`. Code in `tables` sees only its own tables, whereas a subject sees the whole
 //! [`State`]. Change `tables` only to change one of those commands.
 //!
@@ -68,6 +68,10 @@ pub use query::{
     reconcile::{Difference, DistrictReconciliation, Reconciliation, ReconciliationDraft},
     recount::{Recount, RecountPart, RecountedPart},
 };
+pub use retired::{
+    removals::Removal,
+    scores::{ScoreSet, ScoreSetKey},
+};
 pub use roaring::RoaringBitmap;
 pub use state::State;
 pub use storage::{
@@ -87,15 +91,13 @@ pub use tables::{
     ledger::{EvictedPrefix, Fork, RefoldError},
     marks::{GivenMark, MARKERS, ScriptMarks, Tolerance, WithdrawnMark},
     milestones::Milestones,
+    person::Person,
     registry::{
         APPROVAL_LIFE_MS, Account, AnswerKeyRow, ApprovalRow, AuthorisedRow, ChangePlan, Cluster,
         CoordinatorRow, DistrictRow, Invitation, JoinRow, NodeContact, NodeRow, OfficerRow, PaperRow,
         ScheduleRow, SittingRevision, Terms, Token, WebRow, WithdrawalRow,
     },
     remainder::Remainder,
-    removals::Removal,
-    roster_history::Person,
-    scores::{ScoreSet, ScoreSetKey},
     tally::{NodeTally, Stages},
 };
 
@@ -248,6 +250,27 @@ storage::any_table::tables! {
         zones: zone::Zones = zone::Zones::new(),
         held_marks: held_marks::HeldMarks = held_marks::HeldMarks::new(),
         rulings: rulings::Rulings = rulings::Rulings::new(),
+    }
+}
+
+/// The tables of the [`retired`] commands. They are listed here for the same reason as [`Subjects`]: the state contains
+/// them, and their rules read the whole state.
+#[derive(Debug, Clone, PartialEq)]
+struct RetiredTables {
+    roster: retired::roster::Roster,
+    roster_history: retired::roster_history::RosterHistory,
+    removals: retired::removals::Removals,
+    scores: retired::scores::Scores,
+}
+
+impl RetiredTables {
+    fn new() -> Self {
+        Self {
+            roster: retired::roster::Roster::new(),
+            roster_history: retired::roster_history::RosterHistory::new(),
+            removals: retired::removals::Removals::new(),
+            scores: retired::scores::Scores::new(),
+        }
     }
 }
 

@@ -15,18 +15,16 @@ mod papers;
 mod people;
 pub(crate) mod reconcile;
 pub(crate) mod recount;
-mod scores;
 mod sitting_index;
 mod sittings;
 
-use std::{collections::BTreeMap, ops::Bound};
+use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use protocol::{
     gate::{self, SittingGate, VersionRange},
     hash::Hash,
     ids::{CandidateId, CoordinatorId, DistrictId, NodeId, SittingId},
-    roster::Candidate,
     site::Site,
     sitting::Sitting,
     wire::{join::Newcomer, renewal::CertificatesInUse},
@@ -126,16 +124,6 @@ impl State {
         self.registry.hosts.get(&machine).map(|row| row.names.as_slice())
     }
 
-    /// Returns a candidate's current roster entry. A past sitting may have kept an older entry.
-    pub fn candidate(&self, id: CandidateId) -> Option<&Candidate> {
-        self.registry.candidates.get(&id).map(|row| &row.candidate)
-    }
-
-    /// How many candidates are on the roster, those of past years included. Exams' registrations do not count.
-    pub fn candidate_count(&self) -> usize {
-        self.registry.candidates.len()
-    }
-
     /// Returns the number of people in each district, counting the roster and all exams.
     pub fn people_by_district(&self) -> BTreeMap<DistrictId, u64> {
         self.registry.cohorts.people()
@@ -152,15 +140,6 @@ impl State {
             .cohorts
             .of(terms.district, terms.exam)
             .filter(|one| terms.admits(one.group))
-    }
-
-    /// Returns the roster's candidates with a number greater than `id`, in ascending order, for pagination.
-    pub fn candidates_after(&self, id: CandidateId) -> impl Iterator<Item = &Candidate> {
-        let after = (Bound::Excluded(id), Bound::Unbounded);
-        self.registry
-            .candidates
-            .range(after)
-            .map(|(_, row)| &row.candidate)
     }
 
     /// Returns the candidates that a sitting currently admits, in ascending order.

@@ -1,7 +1,7 @@
 //! The centre's replicated state, as a set of tables. Only [`State::apply`](crate::engine::apply) changes its rows.
 
 use crate::{
-    Subjects,
+    RetiredTables, Subjects,
     model::alarm::Alarm,
     storage::{
         row::Number,
@@ -9,8 +9,7 @@ use crate::{
     },
     tables::{
         attempt::Attempts, audit::Audit, blobs::Blobs, decisions::Decisions, duty::Duty, evidence::Evidence,
-        ledger::Ledger, marks::ManualMarks, registry::Registry, removals::Removals,
-        roster_history::RosterHistory, scores::Scores,
+        ledger::Ledger, marks::ManualMarks, registry::Registry,
     },
 };
 
@@ -20,15 +19,13 @@ pub struct State {
     pub(crate) blobs: Blobs,
     pub(crate) ledger: Ledger,
     pub(crate) attempts: Attempts,
-    pub(crate) scores: Scores,
     pub(crate) alarms: Table<Number, Alarm>,
     pub(crate) duty: Duty,
     pub(crate) audit: Audit,
     pub(crate) evidence: Evidence,
     pub(crate) marks: ManualMarks,
     pub(crate) decisions: Decisions,
-    pub(crate) roster_history: RosterHistory,
-    pub(crate) removals: Removals,
+    pub(crate) retired: RetiredTables,
     pub(crate) subjects: Subjects,
 }
 
@@ -45,15 +42,13 @@ impl State {
             blobs: Blobs::new(),
             ledger: Ledger::new(),
             attempts: Attempts::default(),
-            scores: Scores::new(),
             alarms: Table::new(Tag::Alarms),
             duty: Duty::new(),
             audit: Audit::new(),
             evidence: Evidence::new(),
             marks: ManualMarks::new(),
             decisions: Decisions::new(),
-            roster_history: RosterHistory::new(),
-            removals: Removals::new(),
+            retired: RetiredTables::new(),
             subjects: Subjects::new(),
         }
     }

@@ -8,8 +8,6 @@ mod heads;
 mod marks;
 mod papers;
 mod people;
-mod roster;
-mod scores;
 mod sittings;
 mod world;
 
@@ -101,13 +99,13 @@ impl State {
             Command::Frames { frames } => self.deliver(frames, Courier { at, by }, changes),
             Command::RecordScores { .. }
             | Command::RecordScoreInputs { .. }
-            | Command::DecideReview { .. }
             | Command::CorrectNames { .. } => self.decide_scores(stamped, changes),
             Command::SetEvidenceKeys(keys) => self.evidence.set_keys(keys, changes),
             Command::NoteHead(signed) => Ok(self.note_head(signed, at, changes)),
-            Command::AssignMarks { .. } | Command::WithdrawMarks { .. } | Command::SetTolerance { .. } => {
-                self.decide_marks(stamped, changes)
-            }
+            Command::AssignMarks { .. }
+            | Command::WithdrawMarks { .. }
+            | Command::DecideReview { .. }
+            | Command::SetTolerance { .. } => self.decide_marks(stamped, changes),
             Command::Decide { .. }
             | Command::ApproveRequest { .. }
             | Command::RejectRequest { .. }

@@ -81,14 +81,14 @@ impl State {
     }
 
     fn check_roster(&self, broken: &mut Vec<String>) {
-        for ((district, page), held) in &self.registry.page_index {
+        for ((district, page), held) in &self.retired.roster.page_index {
             if held.len() > ROSTER_PAGE_MAX as u64 {
                 broken.push(format!(
                     "roster page {} of district {district} is too long",
                     page.0
                 ));
             }
-            if self.registry.pages.get(&(*district, *page)).is_none() {
+            if self.retired.roster.pages.get(&(*district, *page)).is_none() {
                 broken.push(format!(
                     "roster page {} of district {district} has no revision",
                     page.0
@@ -96,16 +96,23 @@ impl State {
             }
         }
         let placed: usize = self
-            .registry
+            .retired
+            .roster
             .page_index
             .values()
             .map(|ids| ids.len() as usize)
             .sum();
-        if placed != self.registry.candidates.len() {
+        if placed != self.retired.roster.candidates.len() {
             broken.push(format!("{placed} candidates stand on pages, not all"));
         }
         let mut cohorts = Cohorts::default();
-        let all = || self.registry.candidates.range(..).map(|(_, row)| &row.candidate);
+        let all = || {
+            self.retired
+                .roster
+                .candidates
+                .range(..)
+                .map(|(_, row)| &row.candidate)
+        };
         all().for_each(|one| cohorts.insert(one.id, one.district, Group::Batch(&one.batch)));
         self.check_exams(&mut cohorts, broken);
         if cohorts != self.registry.cohorts {
@@ -158,7 +165,7 @@ impl State {
                 ));
             }
         }
-        for (set, _) in self.scores.sets.iter() {
+        for (set, _) in self.retired.scores.sets.iter() {
             if self.sitting(set.sitting).is_none() {
                 broken.push(format!("scores of sitting {}, which does not exist", set.sitting));
             }

@@ -42,9 +42,9 @@ impl State {
         let pages = table.and_then(|table| Some(table.paged()?.bounds()));
         let cohorts = &self.registry.cohorts;
         let indexes = match tag {
-            CANDIDATES_TAG => codec::encode_large(&(&self.registry.page_index, cohorts.of_roster()))?,
+            CANDIDATES_TAG => codec::encode_large(&(&self.retired.roster.page_index, cohorts.of_roster()))?,
             REGISTRATIONS_TAG => codec::encode_large(&(self.registrations_index(), cohorts.of_exams()))?,
-            NUMBER_HISTORIES_TAG => codec::encode_large(&self.roster_history.former_cohorts)?,
+            NUMBER_HISTORIES_TAG => codec::encode_large(&self.retired.roster_history.former_cohorts)?,
             _ => Vec::new(),
         };
         codec::encode_large(&(pages.unwrap_or_default(), bytes::Bytes::from(indexes)))
@@ -67,9 +67,9 @@ impl State {
     fn load_indexes(&mut self, tag: u8, bytes: &[u8]) -> Result<(), CodecError> {
         let mut cohorts = Cohorts::default();
         match tag {
-            CANDIDATES_TAG => (self.registry.page_index, cohorts) = codec::decode_large(bytes)?,
+            CANDIDATES_TAG => (self.retired.roster.page_index, cohorts) = codec::decode_large(bytes)?,
             REGISTRATIONS_TAG => (*self.registrations_index_mut(), cohorts) = codec::decode_large(bytes)?,
-            NUMBER_HISTORIES_TAG => self.roster_history.former_cohorts = codec::decode_large(bytes)?,
+            NUMBER_HISTORIES_TAG => self.retired.roster_history.former_cohorts = codec::decode_large(bytes)?,
             _ => {}
         }
         self.registry.cohorts.append(cohorts);

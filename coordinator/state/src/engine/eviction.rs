@@ -6,7 +6,6 @@
 //! is applied ([`State::frames_to_prefetch`]).
 
 mod pages;
-mod scores;
 
 use std::collections::{BTreeMap, BTreeSet};
 

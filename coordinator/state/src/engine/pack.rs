@@ -3,8 +3,8 @@
 //! its own encoding of a pack.
 
 use crate::{
+    retired::scores::ScoreSetKey,
     storage::{row::RowKey, table::Tag},
-    tables::scores::ScoreSetKey,
 };
 
 /// The base-2 logarithm of the maximum number of scores in a pack: 64 scores, of about 500 bytes each.

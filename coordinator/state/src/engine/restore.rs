@@ -59,7 +59,7 @@ impl State {
             let of_table = iter::from_fn(|| rows.next_if(|(key, _)| key.first() == Some(&tag)));
             self.load_table(tag, of_table)?;
         }
-        self.registry.index_empty_pages();
+        self.retired.roster.index_empty_pages();
         for id in self.sittings().map(|sitting| sitting.id).collect::<Vec<_>>() {
             self.registry.index_sitting(id);
         }
@@ -67,7 +67,7 @@ impl State {
         for id in self.registry.nodes.iter().map(|(id, _)| *id).collect::<Vec<_>>() {
             self.registry.index_node(id);
         }
-        self.scores.index();
+        self.retired.scores.index();
         Ok(self)
     }
 
@@ -77,13 +77,13 @@ impl State {
         let id = |key: &[u8]| CandidateId::read(key).ok_or(RestoreError::Key { table: tag });
         match tag {
             CANDIDATES_TAG => rows.try_for_each(|(key, value)| {
-                self.registry.candidates.load(&key[1..], &value)?;
-                self.registry.index(id(&key[1..])?);
+                self.retired.roster.candidates.load(&key[1..], &value)?;
+                self.retired.roster.index(&mut self.registry, id(&key[1..])?);
                 Ok(())
             }),
             NUMBER_HISTORIES_TAG => rows.try_for_each(|(key, value)| {
-                self.roster_history.numbers.load(&key[1..], &value)?;
-                self.roster_history.index(id(&key[1..])?);
+                self.retired.roster_history.numbers.load(&key[1..], &value)?;
+                self.retired.roster_history.index(id(&key[1..])?);
                 Ok(())
             }),
             REGISTRATIONS_TAG => rows.try_for_each(|(key, value)| self.load_registration(&key[1..], &value)),
@@ -133,8 +133,8 @@ tagged_tables! {
     Nodes => registry.nodes,
     Coordinators => registry.coordinators,
     Joins => registry.joins,
-    Candidates => registry.candidates,
-    Pages => registry.pages,
+    Candidates => retired.roster.candidates,
+    Pages => retired.roster.pages,
     BlobHeads => blobs.heads,
     BlobChunks => blobs.chunks,
     Papers => registry.papers,
@@ -143,8 +143,8 @@ tagged_tables! {
     Releases => registry.releases,
     Watermarks => ledger.watermarks,
     Forks => ledger.forks,
-    ScoreSets => scores.sets,
-    Scores => scores.rows,
+    ScoreSets => retired.scores.sets,
+    Scores => retired.scores.rows,
     Alarms => alarms,
     Audit => audit.lines,
     Evidence => evidence.keys,
@@ -160,7 +160,7 @@ tagged_tables! {
     Gates => registry.gates.of_sittings,
     Versions => registry.gates.versions,
     Hosts => registry.hosts,
-    Moves => registry.moves,
+    Moves => retired.roster.moves,
     Level => registry.level,
     Left => registry.left,
     FormerKeys => registry.former_keys,
@@ -169,17 +169,17 @@ tagged_tables! {
     Authorities => registry.authorities,
     Reopenings => registry.reopenings,
     OpsUrls => registry.ops_urls,
-    Needs => registry.needs,
-    NeedsPages => registry.needs_pages,
+    Needs => retired.roster.needs,
+    NeedsPages => retired.roster.needs_pages,
     Web => registry.web,
-    ScoreRecords => scores.records,
+    ScoreRecords => retired.scores.records,
     Decisions => decisions.items,
-    RosterSnapshots => roster_history.snapshots,
-    NumberHistories => roster_history.numbers,
-    CorrectedNames => roster_history.corrections,
+    RosterSnapshots => retired.roster_history.snapshots,
+    NumberHistories => retired.roster_history.numbers,
+    CorrectedNames => retired.roster_history.corrections,
     WithdrawnMarks => marks.withdrawn,
     FormerDistrictNames => registry.former_district_names,
-    Removals => removals.numbers,
+    Removals => retired.removals.numbers,
     Amendments => registry.amendments.by_district,
     SittingRevisions => registry.amendments.revisions,
     Replacements => registry.amendments.replacements,
@@ -191,9 +191,9 @@ tagged_tables! {
     AuditChain => audit.chain,
     Claims => duty.claims,
     Backups => duty.backups,
-    Seats => registry.seats,
-    SeatsPages => registry.seats_pages,
-    Choices => registry.choices,
-    ChoicesPages => registry.choices_pages,
+    Seats => retired.roster.seats,
+    SeatsPages => retired.roster.seats_pages,
+    Choices => retired.roster.choices,
+    ChoicesPages => retired.roster.choices_pages,
     Electives => registry.electives,
 }

@@ -12,7 +12,7 @@ use protocol::{
 
 use crate::{
     state::State,
-    tables::{cohorts::Group, roster_history::Person},
+    tables::{cohorts::Group, person::Person},
 };
 
 /// A candidate's entry in the roster or in one exam. For a removed candidate, it is their last entry.

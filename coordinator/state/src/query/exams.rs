@@ -3,12 +3,10 @@
 use std::borrow::Cow;
 
 use protocol::{
-    choices::{Choices, ElectiveItems},
+    choices::ElectiveItems,
     deadline,
-    hall::Seat,
-    ids::{AttemptKey, CandidateId, DistrictId, PaperRef},
+    ids::{AttemptKey, CandidateId, PaperRef},
     merge::MergedAttempt,
-    needs::Needs,
     roster::Candidate,
     sitting::Sitting,
     time::Instant,
@@ -66,40 +64,8 @@ impl State {
         held.map(|(sitting, _)| sitting)
     }
 
-    /// Returns a roster candidate's accessibility needs other than extra time, if they have any.
-    pub fn needs(&self, candidate: CandidateId) -> Option<&Needs> {
-        self.registry.needs.get(&candidate)
-    }
-
-    /// Returns a roster candidate's seat in `district`, which may be their current district, the one they were removed
-    /// from, or the one they are waiting to move to.
-    pub fn seat(&self, candidate: CandidateId, district: DistrictId) -> Option<&Seat> {
-        self.registry.seats.get(&(candidate, district))
-    }
-
-    /// Returns a roster candidate's medium and electives, which are kept after a removal.
-    pub fn choices(&self, candidate: CandidateId) -> &Choices {
-        self.registry.choices.get(&candidate).unwrap_or(Choices::NONE)
-    }
-
     /// Returns a paper's elective items, or `None` if everybody gets the whole paper.
     pub fn electives(&self, paper: PaperRef) -> Option<&ElectiveItems> {
         self.registry.electives.get(&self.paper(paper)?.blob)
-    }
-
-    /// Returns the district to which a candidate will move when their exam is over.
-    pub fn waiting_move(&self, candidate: CandidateId) -> Option<DistrictId> {
-        self.registry.moves.get(&candidate).map(|row| row.to)
-    }
-
-    /// Returns the candidates whose deferred move can now be made, each with their new district filled in.
-    pub fn due_moves(&self, now: Instant) -> Vec<Candidate> {
-        let waiting = self.registry.moves.iter().filter_map(|(candidate, row)| {
-            Some(Candidate {
-                district: row.to,
-                ..self.candidate(*candidate)?.clone()
-            })
-        });
-        waiting.filter(|then| self.held_by(then, now).is_none()).collect()
     }
 }

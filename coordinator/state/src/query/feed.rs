@@ -157,15 +157,12 @@ impl State {
     }
 
     fn roster_documents(&self, district: DistrictId) -> impl Iterator<Item = (Revision, DocumentKey)> {
-        let registry = &self.registry;
+        let roster = &self.retired.roster;
         let kinds = [
-            (
-                &registry.needs_pages,
-                DocumentKey::Needs as fn(u32) -> DocumentKey,
-            ),
-            (&registry.seats_pages, DocumentKey::Seats),
-            (&registry.choices_pages, DocumentKey::Choices),
-            (&registry.pages, DocumentKey::Roster),
+            (&roster.needs_pages, DocumentKey::Needs as fn(u32) -> DocumentKey),
+            (&roster.seats_pages, DocumentKey::Seats),
+            (&roster.choices_pages, DocumentKey::Choices),
+            (&roster.pages, DocumentKey::Roster),
         ];
         kinds.into_iter().flat_map(move |(pages, key)| {
             let own = pages.range((district, Offset(0))..=(district, Offset(u32::MAX)));
@@ -281,8 +278,8 @@ impl State {
             DocumentKey::Retired => return None,
             DocumentKey::Zone => Document::Zone(self.zone_revision().map(|_| self.zone().clone())?),
             DocumentKey::HallCodes => Document::HallCodes(self.hall_codes(district)?),
-            DocumentKey::Needs(page) => Document::Needs(registry.needs_page(district, page)),
-            DocumentKey::Seats(page) => Document::Seats(registry.seats_page(district, page)),
+            DocumentKey::Needs(page) => Document::Needs(self.retired.roster.needs_page(district, page)),
+            DocumentKey::Seats(page) => Document::Seats(self.retired.roster.seats_page(district, page)),
             DocumentKey::Sitting(id) => match (self.sitting(id)?.clone(), self.replacement(id)) {
                 (sitting, Some(replacement)) => Document::Replacement(sitting, replacement.clone()),
                 (sitting, None) => Document::Sitting(sitting),
@@ -293,7 +290,7 @@ impl State {
                 amendment: registry.amendment_row(sitting, site)?.amendment.clone(),
             }),
             DocumentKey::TelephoneKey => Document::TelephoneKey(self.telephone_key(site)?),
-            DocumentKey::Choices(page) => Document::Choices(registry.choices_page(district, page)),
+            DocumentKey::Choices(page) => Document::Choices(self.retired.roster.choices_page(district, page)),
             DocumentKey::Paper(paper) => match (self.paper_notice(paper)?, self.electives(paper)) {
                 (notice, Some(electives)) => Document::ElectivePaper(notice, electives.clone()),
                 (notice, None) => Document::Paper(notice),
@@ -371,7 +368,7 @@ impl State {
     }
 
     fn roster_page(&self, district: DistrictId, page: u32) -> RosterPage {
-        let held = self.registry.page_index.get(&(district, Offset(page)));
+        let held = self.retired.roster.page_index.get(&(district, Offset(page)));
         let candidates = held
             .into_iter()
             .flatten()

@@ -41,11 +41,15 @@ impl State {
         let (registry, capacity) = (&self.registry, self.registry.capacity());
         let sealed: u64 = self.blobs.heads.values().map(|head| u64::from(head.total)).sum();
         let officers = registry.consent.officers.len();
-        let corrected = self.roster_history.corrections.len();
+        let corrected = self.retired.roster_history.corrections.len();
         let [sealed, sealed_max] = [sealed, capacity.blobs_bytes].map(|bytes| (bytes / MEBIBYTE) as usize);
         [
-            ("candidates", registry.candidates.len(), capacity.candidates),
-            ("removed candidates", self.removals.numbers.len(), REMOVED_MAX),
+            ("candidates", self.candidate_count(), capacity.candidates),
+            (
+                "removed candidates",
+                self.retired.removals.numbers.len(),
+                REMOVED_MAX,
+            ),
             ("exams", self.exams().len(), capacity.exams),
             ("registrations", self.registrations_ever(), REGISTRATIONS_MAX),
             ("versions of papers", registry.papers.len(), capacity.papers),

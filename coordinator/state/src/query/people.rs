@@ -2,7 +2,6 @@
 
 use protocol::{
     ids::{AttemptKey, CandidateId, SittingId},
-    roster::Candidate,
     sitting::Sitting,
     time::Instant,
 };
@@ -12,29 +11,11 @@ use crate::{
     state::State,
     tables::{
         cohorts::{Cohorts, Group},
-        removals::Removal,
-        roster_history::Person,
+        person::Person,
     },
 };
 
 impl State {
-    /// Returns the sittings that have closed or were scored. Roster changes no longer affect them.
-    pub fn past_sittings(&self, now: Instant) -> impl Iterator<Item = &Sitting> {
-        self.sittings()
-            .filter(move |sitting| self.last_close(sitting) < now || self.scores.has_any(sitting.id))
-    }
-
-    /// Returns a candidate's removal, unless they have since been registered again.
-    pub fn removal(&self, candidate: CandidateId) -> Option<&Removal> {
-        self.removals.current(candidate)
-    }
-
-    /// Returns the roster entry with this number or, if the candidate was removed, their last entry.
-    pub fn roster_entry(&self, candidate: CandidateId) -> Option<&Candidate> {
-        self.candidate(candidate)
-            .or_else(|| Some(&self.removal(candidate)?.candidate))
-    }
-
     /// Returns every candidate number that is or was in the roster or an exam, in ascending order. Looking them all up
     /// loads the rosters of all years.
     pub fn candidate_ids(&self) -> Vec<CandidateId> {
@@ -58,7 +39,7 @@ impl State {
             };
             recent.iter().any(is_theirs) || !over.iter().any(|sitting| is_own(sitting) && is_theirs(sitting))
         });
-        ids.extend(self.removals.numbers.iter().map(|(id, _)| id.0));
+        ids.extend(self.retired.removals.numbers.iter().map(|(id, _)| id.0));
         ids |= self.removed_from_exams();
         ids.into_iter().map(CandidateId).collect()
     }
@@ -96,8 +77,9 @@ impl State {
             return self.registry.rostered(sitting);
         }
         let of = |cohorts: &Cohorts| cohorts.select(|cohort| cohort.may_sit(sitting));
-        let mut ids = of(&self.registry.cohorts) | of(&self.roster_history.former_cohorts);
+        let mut ids = of(&self.registry.cohorts) | of(&self.retired.roster_history.former_cohorts);
         let removed = self
+            .retired
             .removals
             .numbers
             .values()
@@ -115,15 +97,16 @@ impl State {
     /// unaffected by later roster changes.
     pub fn person(&self, sitting: SittingId, candidate: CandidateId) -> Option<Person<'_>> {
         Some(match self.sitting(sitting).and_then(Sitting::exam) {
-            None => self.roster_history.person(sitting, self.roster_entry(candidate)?),
-            exam => self
+            None => self
+                .retired
                 .roster_history
-                .corrected(sitting, candidate, self.entrant(exam, candidate)?.into()),
+                .person(sitting, self.roster_entry(candidate)?),
+            exam => self.retired.roster_history.corrected(
+                sitting,
+                candidate,
+                self.entrant(exam, candidate)?.into(),
+            ),
         })
-    }
-
-    pub fn is_name_corrected(&self, sitting: SittingId, candidate: CandidateId) -> bool {
-        self.roster_history.corrections.contains(&(sitting, candidate))
     }
 
     /// Like [`Self::person`], but returns `None` unless the sitting admits or admitted the candidate.
@@ -135,8 +118,8 @@ impl State {
                     .registered(exam, candidate)
                     .is_none_or(|row| row.removed.is_some()),
                 None => {
-                    self.roster_history.is_later(sitting.id, candidate)
-                        || self.removals.was_removed_at(candidate, terms.closes())
+                    self.retired.roster_history.is_later(sitting.id, candidate)
+                        || self.retired.removals.was_removed_at(candidate, terms.closes())
                 }
             };
             terms.is_selected() && terms.includes(candidate, person.group) && !is_out

@@ -15,7 +15,7 @@ use protocol::{
 use serde::{Deserialize, Serialize};
 
 use super::attempt_summary::{AnswerDigests, AttemptSummary, Participation, named};
-use crate::{state::State, tables::scores::ScoreSetKey};
+use crate::{retired::scores::ScoreSetKey, state::State};
 
 const NOT_SCORED: &str = "the sitting is not scored yet";
 const OUTDATED: &str = "the scores of the sitting are out of date";
@@ -155,7 +155,7 @@ impl ReconciliationDraft {
         let id = sitting.id;
         let mut draft = Self {
             sitting: id,
-            scores: state.scores.current(id).filter(|_| !state.is_closed(id)),
+            scores: state.retired.scores.current(id).filter(|_| !state.is_closed(id)),
             districts: BTreeMap::new(),
             unchecked: Vec::new(),
             recounted: BTreeMap::new(),
@@ -300,7 +300,7 @@ impl ReconciliationDraft {
         let started = recorded.has_started;
         let score = self
             .scores
-            .and_then(|set| Some((set.policy, state.scores.get(set, id)?)));
+            .and_then(|set| Some((set.policy, state.retired.scores.get(set, id)?)));
         let is_scored = self.scores.is_some();
         let (decisions, of) = (&state.decisions, (key.sitting, id));
         let on_sheet = state

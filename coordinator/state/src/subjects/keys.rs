@@ -188,7 +188,7 @@ impl State {
             ));
         }
         let counts = |one: &Sitting| {
-            self.scores.has_any(one.id) || self.all_terms(one).any(|terms| !terms.is_cancelled())
+            self.retired.scores.has_any(one.id) || self.all_terms(one).any(|terms| !terms.is_cancelled())
         };
         match self
             .sittings_on(paper)

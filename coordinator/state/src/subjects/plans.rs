@@ -146,7 +146,11 @@ impl Rules for PlanCommand {
             registry.place_planned(sitting, versions, changes);
         }
         // If a mistaken time made the sitting count as past, drop the roster snapshot that was taken for it.
-        state.roster_history.snapshots.remove(changes, &plan.sitting);
+        state
+            .retired
+            .roster_history
+            .snapshots
+            .remove(changes, &plan.sitting);
         Ok(Outcome::Sitting(plan.sitting))
     }
 

@@ -153,7 +153,8 @@ impl State {
         // Avoid loading a page whose people are all retired, because a connecting node requests the pages of all years.
         let is_empty = |page| {
             let people = self
-                .registry
+                .retired
+                .roster
                 .page_index
                 .get(&(audience.site.district, Offset(page)));
             people.is_some_and(|people| people.is_subset(&past.people))
@@ -261,7 +262,8 @@ impl State {
         mark(&mut row.exams, &before.exams, &now.exams, revision);
         let moved = &before.people ^ &now.people;
         let pages = self
-            .registry
+            .retired
+            .roster
             .page_index
             .range((district, Offset(0))..=(district, Offset(u32::MAX)));
         let changed = pages.filter(|(_, people)| !people.is_disjoint(&moved));

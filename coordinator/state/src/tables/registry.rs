@@ -1,4 +1,4 @@
-//! The registry: the centre's districts, machines, candidates, papers, sittings and releases. Every change that nodes
+//! The registry: the centre's districts, machines, papers, sittings and releases. Every change that nodes
 //! must learn about gets a new feed revision.
 
 mod access;
@@ -6,23 +6,19 @@ mod active;
 mod amendments;
 mod certificates;
 mod change_rules;
-mod choices;
 mod cluster;
 mod consent;
 mod districts;
+mod electives;
 mod gates;
 mod hosts;
 mod joins;
 mod left;
 mod lost;
-mod moves;
-mod needs;
 mod papers;
 mod reopenings;
 mod replacements;
-mod roster;
 mod rows;
-mod seats;
 mod shifted_releases;
 mod sites;
 mod sittings;
@@ -33,20 +29,24 @@ mod web;
 use std::collections::{BTreeMap, BTreeSet};
 
 use protocol::{
-    choices::{Choices, ElectiveItems},
+    choices::ElectiveItems,
     exam::ExamId,
     feed::{FormerTokenKey, Release},
-    hall::Seat,
     hash::Hash,
-    ids::{CandidateId, CoordinatorId, DistrictId, KeyVersion, NodeId, PaperRef, Revision, SittingId},
-    needs::Needs,
+    ids::{CoordinatorId, DistrictId, KeyVersion, NodeId, PaperRef, Revision, SittingId},
     sitting::Sitting,
     wire::{join::Newcomer, renewal::CertificatesInUse},
 };
 
-use self::{
-    access::Access, amendments::Amendments, certificates::AuthoritiesRow, reopenings::ReopeningsRow,
-    sites::Sites,
+pub(crate) use self::{
+    access::Access,
+    consent::Consent,
+    gates::{Clashes, Gates, named},
+    hosts::{HostsRow, PrivateAddresses, public_url},
+    joins::JoinDetails,
+    left::{LeftRow, Moved},
+    papers::NewPaper,
+    rows::{Counters, ReleaseRow, SittingRow},
 };
 pub use self::{
     access::{Account, Invitation, Token},
@@ -56,22 +56,11 @@ pub use self::{
     terms::Terms,
     web::WebRow,
 };
-pub(crate) use self::{
-    consent::Consent,
-    gates::{Clashes, Gates, named},
-    hosts::{HostsRow, PrivateAddresses, public_url},
-    joins::JoinDetails,
-    left::{LeftRow, Moved},
-    moves::MoveRow,
-    papers::NewPaper,
-    roster::PageIndex,
-    rows::{CandidateRow, Counters, PageRow, ReleaseRow, SittingRow},
-};
+use self::{amendments::Amendments, certificates::AuthoritiesRow, reopenings::ReopeningsRow, sites::Sites};
 use crate::{
     model::{bounds::Capacity, effects::Changes, rejection::Rejection},
     storage::{
-        paged_table::PagedTable,
-        row::{Number, Offset},
+        row::Number,
         table::{Table, Tag},
     },
     tables::cohorts::Cohorts,
@@ -96,22 +85,6 @@ pub(crate) struct Registry {
     pub(crate) joins: Table<Newcomer, JoinRow>,
     /// The host names in each machine's certificate, as far as it has reported them.
     pub(crate) hosts: Table<Newcomer, HostsRow>,
-    pub(crate) candidates: PagedTable<CandidateId, CandidateRow>,
-    /// Candidates' moves to another district, deferred until their exam is over.
-    pub(crate) moves: Table<CandidateId, MoveRow>,
-    pub(crate) pages: Table<(DistrictId, Offset), PageRow>,
-    /// The accessibility needs of the candidates who have any.
-    pub(crate) needs: PagedTable<CandidateId, Needs>,
-    /// The feed pages on which any candidate has or had accessibility needs.
-    pub(crate) needs_pages: Table<(DistrictId, Offset), PageRow>,
-    /// The candidates' seats. A candidate with a pending move may have a seat in both districts. A removed candidate's
-    /// seat is kept, so that the removal can be undone.
-    pub(crate) seats: PagedTable<(CandidateId, DistrictId), Seat>,
-    /// The feed pages on which any candidate has or had a seat.
-    pub(crate) seats_pages: Table<(DistrictId, Offset), PageRow>,
-    /// The candidates' mediums and electives. Those of a removed candidate are kept until the number is reused.
-    pub(crate) choices: PagedTable<CandidateId, Choices>,
-    pub(crate) choices_pages: Table<(DistrictId, Offset), PageRow>,
     /// The elective items of each paper, keyed by the hash of the sealed paper.
     pub(crate) electives: Table<Hash, ElectiveItems>,
     pub(crate) papers: Table<PaperRef, PaperRow>,
@@ -138,9 +111,7 @@ pub(crate) struct Registry {
     pub(crate) gates: Gates,
     /// The site of each node, and the keys of each site.
     pub(crate) sites: Sites,
-    /// The candidates on each roster page, derived from `candidates`.
-    pub(crate) page_index: PageIndex,
-    /// The candidates by district and group, derived from `candidates` and the exams' registrations.
+    /// The candidates by district and group, derived from the roster and the exams' registrations.
     pub(crate) cohorts: Cohorts,
     /// The sittings of each exam without reserves and resits, derived from `sittings`.
     pub(crate) shifts: BTreeMap<ExamId, BTreeSet<SittingId>>,
@@ -165,15 +136,6 @@ impl Registry {
             coordinators: Table::new(Tag::Coordinators),
             joins: Table::new(Tag::Joins),
             hosts: Table::new(Tag::Hosts),
-            candidates: PagedTable::new(Tag::Candidates),
-            moves: Table::new(Tag::Moves),
-            pages: Table::new(Tag::Pages),
-            needs: PagedTable::new(Tag::Needs),
-            needs_pages: Table::new(Tag::NeedsPages),
-            seats: PagedTable::new(Tag::Seats),
-            seats_pages: Table::new(Tag::SeatsPages),
-            choices: PagedTable::new(Tag::Choices),
-            choices_pages: Table::new(Tag::ChoicesPages),
             electives: Table::new(Tag::Electives),
             papers: Table::new(Tag::Papers),
             answer_keys: Table::new(Tag::AnswerKeys),
@@ -190,7 +152,6 @@ impl Registry {
             amendments: Amendments::new(),
             gates: Gates::new(),
             sites: Sites::new(),
-            page_index: PageIndex::default(),
             cohorts: Cohorts::default(),
             shifts: BTreeMap::new(),
             sittings_by_exam: BTreeSet::new(),

@@ -1,4 +1,4 @@
-//! Applies the commands of manual marking, after checking that the sitting's paper has the item.
+//! Applies the commands of manual marking and review, after checking that the sitting's paper has the item.
 
 use protocol::ids::{ItemNo, SittingId};
 
@@ -55,12 +55,21 @@ impl State {
                 let of = self.known_item(*sitting, *item)?;
                 self.marks.tolerate(of, tolerance, changes)
             }
+            Command::DecideReview {
+                attempt,
+                item,
+                decision,
+            } => {
+                self.known_item(attempt.sitting, *item)?;
+                let item = ((attempt.sitting, attempt.candidate), *item);
+                self.decisions.add(item, decision, stamped, changes)
+            }
             // `decide` routes only the commands above to this function.
             _ => Err(Rejection::Misrouted),
         }
     }
 
-    pub(super) fn known_item(&self, sitting: SittingId, item: ItemNo) -> Result<OfItem, Rejection> {
+    fn known_item(&self, sitting: SittingId, item: ItemNo) -> Result<OfItem, Rejection> {
         let known = self.sitting(sitting).ok_or(Rejection::UnknownSitting(sitting))?;
         let paper = self.registry.known_paper(known.paper)?;
         if paper.outline.items.contains_key(&item) {

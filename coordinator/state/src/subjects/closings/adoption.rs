@@ -115,7 +115,10 @@ impl State {
         self.add_registrations(exam, new, changes);
         // Drop the name corrections: the registration now has the corrected name.
         for id in ids {
-            self.roster_history.corrections.remove(changes, &(sitting, *id));
+            self.retired
+                .roster_history
+                .corrections
+                .remove(changes, &(sitting, *id));
         }
     }
 

@@ -194,7 +194,9 @@ impl State {
             let (is_new, removed) = (held.is_none(), held.and_then(|row| row.removed.clone()));
             *if is_new { &mut added } else { &mut changed } += 1;
             self.set_code((id, code_hash), at, &mut touched, changes);
-            self.registry.set_code(id, code_hash, changes);
+            self.retired
+                .roster
+                .set_code(&mut self.registry, id, code_hash, changes);
             if is_new {
                 let exams = [self.exams_of(id), &[exam]].concat();
                 self.subjects
@@ -285,7 +287,8 @@ impl State {
             })?;
             let range = CandidateId(first)..CandidateId(end);
             let used = [
-                self.registry
+                self.retired
+                    .roster
                     .candidates
                     .range(range.clone())
                     .next_back()
@@ -296,7 +299,12 @@ impl State {
                     .range(range.clone())
                     .next_back()
                     .map(|(id, _)| *id),
-                self.removals.numbers.range(range).next_back().map(|(id, _)| *id),
+                self.retired
+                    .removals
+                    .numbers
+                    .range(range)
+                    .next_back()
+                    .map(|(id, _)| *id),
             ];
             match used.into_iter().flatten().max() {
                 Some(last) => first = last.0 + 1,

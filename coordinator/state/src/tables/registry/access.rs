@@ -138,7 +138,7 @@ impl Access {
             .filter(|profile| profile.is_officer())
     }
 
-    pub(super) fn check_name_is_free(&self, name: &str) -> Result<(), Rejection> {
+    pub(crate) fn check_name_is_free(&self, name: &str) -> Result<(), Rejection> {
         match self.accounts.values().find(|one| one.profile.is_named(name)) {
             Some(one) if one.is_removed => Err(Rejection::NotPossible(format!(
                 "a removed account had the name {}, which stays theirs in the audit log; give another",
@@ -152,13 +152,13 @@ impl Access {
         }
     }
 
-    fn add(&mut self, account: Account, changes: &mut Changes) {
+    pub(crate) fn add(&mut self, account: Account, changes: &mut Changes) {
         let number = self.accounts.len() as u64 + 1;
         self.accounts
             .put(changes, Number(number), Account { number, ..account });
     }
 
-    fn update(
+    pub(crate) fn update(
         &mut self,
         name: &str,
         changes: &mut Changes,
@@ -223,15 +223,6 @@ impl Access {
             self.accounts.put(changes, Number(account.number), account);
         }
     }
-
-    /// Removes the officer role from a dismissed officer's account, and closes the account if that was its only role.
-    pub(super) fn dismiss(&mut self, name: &str, changes: &mut Changes) {
-        // Ignore the error: below feature level 7 an officer has no account.
-        let _ = self.update(name, changes, |account| {
-            account.profile.roles.remove(&Role::Officer);
-            account.is_removed = account.profile.roles.is_empty();
-        });
-    }
 }
 
 impl Account {
@@ -248,36 +239,6 @@ impl Account {
 impl Registry {
     pub(crate) fn has_accounts(&self) -> bool {
         self.level.get(&()).is_some_and(|level| *level >= 7)
-    }
-
-    /// Creates an account for each officer who was added by a secret and has none. Does nothing below feature level 7.
-    pub(crate) fn add_officers_accounts(&mut self, changes: &mut Changes) {
-        if !self.has_accounts() {
-            return;
-        }
-        for officer in self.consent.officers.values() {
-            if self
-                .access
-                .accounts
-                .values()
-                .all(|one| one.profile.name != officer.name)
-            {
-                let profile = Profile {
-                    name: officer.name.clone(),
-                    roles: [Role::Officer].into(),
-                    ..Profile::default()
-                };
-                self.access.add(
-                    Account {
-                        profile,
-                        since: officer.since,
-                        is_removed: officer.is_removed,
-                        ..Account::default()
-                    },
-                    changes,
-                );
-            }
-        }
     }
 
     /// Counts the officers other than `name` who are able to approve now, by a usable secret or an activated account.

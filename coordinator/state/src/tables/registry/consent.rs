@@ -15,7 +15,7 @@ use super::Registry;
 use crate::{
     model::{
         act::{AccessChange, Act, SittingChange},
-        bounds::{NAME_BYTES_MAX, TITLE_BYTES_MAX, room, text},
+        bounds::{TITLE_BYTES_MAX, text},
         effects::Changes,
         rejection::Rejection,
         wording::list,
@@ -156,7 +156,7 @@ impl Consent {
         }
     }
 
-    pub(super) fn appoint(&mut self, name: &str, token_hash: Hash, since: Instant, changes: &mut Changes) {
+    pub(crate) fn appoint(&mut self, name: &str, token_hash: Hash, since: Instant, changes: &mut Changes) {
         let row = OfficerRow {
             name: name.into(),
             token_hash,
@@ -167,7 +167,7 @@ impl Consent {
             .put(changes, Number(self.officers.len() as u64 + 1), row);
     }
 
-    pub(super) fn dismiss(&mut self, name: &str, changes: &mut Changes) {
+    pub(crate) fn dismiss(&mut self, name: &str, changes: &mut Changes) {
         self.update(name, changes, |row| row.is_removed = true);
     }
 
@@ -249,36 +249,10 @@ impl Registry {
                 return Err(Rejection::NotScheduled(*paper));
             }
             Act::Withdraw { reason, .. } => text("the reason", reason, TITLE_BYTES_MAX)?,
-            Act::AddOfficer { name, .. } => self.check_officer(name)?,
-            Act::AppointOfficer { name, secret_hash } => {
-                self.check_officer(name)?;
-                self.check_secret(secret_hash)?;
-            }
-            Act::RemoveOfficer { name } | Act::DismissOfficer { name }
-                if !self.consent.active().any(|row| row.name == *name) =>
-            {
-                return Err(Rejection::UnknownOfficer(name.clone()));
-            }
-            Act::DismissOfficer { name }
-                if self.consent.active().count() == 2
-                    || (self.has_accounts()
-                        && self.consent.active().count() > 2
-                        && self.other_officers(name) < 2) =>
-            {
-                return Err(Rejection::TwoOfficersStay(name.clone()));
-            }
-            // This rule applies only below feature level 10: see `State::removes_lone_officer`.
-            Act::DismissOfficer { name }
-                if self.consent.active().count() == 1
-                    && self
-                        .access
-                        .account(name)
-                        .is_ok_and(|one| one.credentials.is_some()) =>
-            {
-                return Err(Rejection::NotPossible(format!(
-                    "{name} is the only officer; add two more, who can then remove {name}"
-                )));
-            }
+            Act::AddOfficer { .. }
+            | Act::AppointOfficer { .. }
+            | Act::RemoveOfficer { .. }
+            | Act::DismissOfficer { .. } => self.check_officers_act(act)?,
             Act::ChangeSitting(change) => drop(self.plan_change(change, &BTreeSet::new(), at)?),
             Act::ChangeVenues(change, venues) => drop(self.plan_change(change, venues, at)?),
             Act::Resit(resit) => drop(self.plan_resit(resit, at)?),
@@ -294,27 +268,14 @@ impl Registry {
             | Act::Release(_)
             | Act::Unschedule(_)
             | Act::Deal(_)
-            | Act::DealShares { .. }
-            | Act::RemoveOfficer { .. }
-            | Act::DismissOfficer { .. } => {}
+            | Act::DealShares { .. } => {}
         }
         Ok(())
     }
 
-    fn check_officer(&self, name: &str) -> Result<(), Rejection> {
-        text("the officer's name", name, NAME_BYTES_MAX)?;
-        room("officers", self.consent.officers.len(), self.capacity().officers)?;
-        let folded = name.to_lowercase();
-        let mut names = self.consent.officers.values().map(|row| row.name.to_lowercase());
-        if names.any(|known| known == folded) {
-            return Err(Rejection::OfficerNameTaken(name.into()));
-        }
-        self.access.check_name_is_free(name)
-    }
-
     /// Checks that a new secret is not that of a named token, of a current or former officer, or the operators' token.
     /// That keeps one person from counting as two officers.
-    pub(super) fn check_secret(&self, secret_hash: &Hash) -> Result<(), Rejection> {
+    pub(crate) fn check_secret(&self, secret_hash: &Hash) -> Result<(), Rejection> {
         if let Some(token) = self.access.tokens.get(secret_hash) {
             return Err(Rejection::NotPossible(format!(
                 "this is the secret of the token {}; make a new one",
@@ -365,14 +326,8 @@ impl Registry {
             | Act::AppointOfficer {
                 name,
                 secret_hash: token_hash,
-            } => {
-                consent.appoint(name, *token_hash, at, changes);
-                self.add_officers_accounts(changes);
-            }
-            Act::RemoveOfficer { name } | Act::DismissOfficer { name } => {
-                consent.dismiss(name, changes);
-                self.access.dismiss(name, changes);
-            }
+            } => self.add_officer(name, *token_hash, at, changes),
+            Act::RemoveOfficer { name } | Act::DismissOfficer { name } => self.remove_officer(name, changes),
             Act::ChangeSitting(change) => {
                 self.change_sitting((change, &BTreeSet::new()), &by, at, changes)?;
             }

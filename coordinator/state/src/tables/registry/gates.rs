@@ -8,7 +8,6 @@ use protocol::{
     feed::KeyCheck,
     gate::{SittingGate, VersionRange},
     ids::{CandidateId, DistrictId, PaperRef, Revision, SittingId},
-    roster::Candidate,
     site::Site,
     sitting::Sitting,
 };
@@ -23,7 +22,6 @@ use crate::{
         rejection::Rejection,
     },
     storage::table::{Table, Tag},
-    tables::cohorts::Group,
 };
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -125,49 +123,6 @@ impl Registry {
         self.place_sitting(sitting, changes);
     }
 
-    /// Imports candidates, unless one of them would have two overlapping sittings.
-    pub(crate) fn enrol(
-        &mut self,
-        candidates: &[Candidate],
-        rule: Clashes,
-        changes: &mut Changes,
-    ) -> Result<Outcome, Rejection> {
-        for candidate in candidates {
-            self.check_clash(candidate, rule)?;
-        }
-        self.import_candidates(candidates, changes)
-    }
-
-    pub(crate) fn check_clash(&self, candidate: &Candidate, rule: Clashes) -> Result<(), Rejection> {
-        match self.clash(candidate, rule) {
-            Some((first, second)) => Err(Rejection::TwoAtOnce {
-                candidate: candidate.id,
-                first: named(first),
-                second: named(second),
-            }),
-            None => Ok(()),
-        }
-    }
-
-    /// Finds two of a candidate's sittings that overlap in time. It ignores late starts and added time: the board may
-    /// have to accept such an overlap, which must not block all later roster imports.
-    fn clash(&self, candidate: &Candidate, rule: Clashes) -> Option<(&Sitting, &Sitting)> {
-        let all = self.terms_in(candidate.district);
-        let mut theirs: Vec<Terms<'_>> = all
-            .filter(|terms| {
-                terms.includes(candidate.id, Group::Batch(&candidate.batch)) && rule.counts(terms)
-            })
-            .collect();
-        let closes = |terms: &Terms<'_>| terms.planned.closes.plus_ms(terms.amendment.moved_ms());
-        theirs.retain(|terms| terms.opens() < closes(terms));
-        // Once they are sorted by opening time, any overlap shows between two neighbours.
-        theirs.sort_by_key(|terms| (terms.opens(), terms.planned.id));
-        let pair = theirs
-            .windows(2)
-            .find(|pair| pair[1].opens() < closes(&pair[0]))?;
-        Some((pair[0].planned, pair[1].planned))
-    }
-
     /// Returns the other sittings that overlap in time with `own`, each with the candidates who are in both. `own`
     /// describes one sitting, with an entry for each site to check.
     pub(crate) fn overlaps(&self, own: &[Terms<'_>], rule: Clashes) -> Vec<(&Sitting, Vec<CandidateId>)> {
@@ -257,7 +212,7 @@ impl Registry {
 }
 
 impl Clashes {
-    fn counts(self, terms: &Terms<'_>) -> bool {
+    pub(crate) fn counts(self, terms: &Terms<'_>) -> bool {
         terms.is_selected() && !terms.is_cancelled() && (self == Self::Every || !terms.is_withdrawn)
     }
 }

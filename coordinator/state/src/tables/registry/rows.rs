@@ -7,7 +7,6 @@ use protocol::{
     hash::Hash,
     ids::{CoordinatorId, DistrictId, KeyVersion, NodeId, PaperId, PaperRef, Revision, SittingId},
     outline::Outline,
-    roster::Candidate,
     sitting::Sitting,
     time::Instant,
 };
@@ -113,19 +112,6 @@ pub struct JoinRow {
     pub used_by: Option<PublicKey>,
     /// The public URL with which the machine joined, which for a coordinator is its ops API. Empty until then.
     pub public_url: String,
-}
-
-/// A candidate, and the number of the feed page that lists them.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct CandidateRow {
-    pub(crate) candidate: Candidate,
-    pub(crate) page: u32,
-}
-
-/// The feed revision of one page of a district's roster.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct PageRow {
-    pub(crate) revision: Revision,
 }
 
 /// A published version of a paper.

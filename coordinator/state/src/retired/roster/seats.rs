@@ -9,18 +9,22 @@ use protocol::{
     limits::ROSTER_PAGE_MAX,
 };
 
-use super::{Registry, roster::PageKind};
-use crate::model::{
-    bounds::{check_seat, count_within},
-    effects::{Changes, Outcome},
-    rejection::Rejection,
+use super::{PageKind, Roster};
+use crate::{
+    model::{
+        bounds::{check_seat, count_within},
+        effects::{Changes, Outcome},
+        rejection::Rejection,
+    },
+    tables::registry::Registry,
 };
 
-impl Registry {
+impl Roster {
     /// Replaces candidates' seats. A seat is skipped unless its candidate is in the seat's district or waiting to move
     /// there.
     pub(crate) fn set_seats(
         &mut self,
+        registry: &mut Registry,
         seats: &[(CandidateId, DistrictId, Seat)],
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
@@ -44,7 +48,7 @@ impl Registry {
                 self.seats.put(changes, key, seat.clone());
             }
         }
-        self.send_pages(PageKind::Seats, touched, changes);
+        self.send_pages(registry, PageKind::Seats, touched, changes);
         Ok(Outcome::Done)
     }
 

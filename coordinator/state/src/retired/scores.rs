@@ -2,6 +2,10 @@
 //! new set, and the old one is kept. Scoring again under the same key, after more answers have arrived, replaces that
 //! set's rows.
 
+mod eviction;
+mod queries;
+mod rules;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use protocol::{

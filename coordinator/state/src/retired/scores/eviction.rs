@@ -17,9 +17,9 @@ impl State {
     /// Marks all scores as evicted, after a [`Self::restore`] that was given no score rows. `count` returns the number
     /// of stored rows in a set, given the set's key prefix (see [`crate::set_of`]).
     pub fn mark_scores_evicted(&mut self, count: impl Fn(&[u8]) -> u32) {
-        for (set, rows) in &mut self.scores.counts {
+        for (set, rows) in &mut self.retired.scores.counts {
             *rows = count(&key_bytes(Tag::Scores as u8, set));
-            self.scores.evicted.insert(set.sitting);
+            self.retired.scores.evicted.insert(set.sitting);
         }
     }
 
@@ -29,19 +29,23 @@ impl State {
             self.sitting(id)
                 .is_some_and(|sitting| self.last_close(sitting) < before)
         };
-        let scored = self.scores.counts.keys().map(|set| set.sitting);
+        let scored = self.retired.scores.counts.keys().map(|set| set.sitting);
         let due: BTreeSet<SittingId> = scored
-            .filter(|id| !self.scores.evicted.contains(id) && is_over(*id) && !is_wanted(*id))
+            .filter(|id| !self.retired.scores.evicted.contains(id) && is_over(*id) && !is_wanted(*id))
             .collect();
         if !due.is_empty() {
-            self.scores.rows.unload(|(set, _)| due.contains(&set.sitting));
-            self.scores.evicted.extend(due);
+            self.retired
+                .scores
+                .rows
+                .unload(|(set, _)| due.contains(&set.sitting));
+            self.retired.scores.evicted.extend(due);
         }
     }
 
     /// The key prefix of a sitting's score rows if they are evicted; `None` while they are loaded.
     pub fn evicted_scores_prefix(&self, sitting: SittingId) -> Option<Vec<u8>> {
-        self.scores
+        self.retired
+            .scores
             .evicted
             .contains(&sitting)
             .then(|| key_bytes(Tag::Scores as u8, &sitting))
@@ -55,9 +59,12 @@ impl State {
         rows: Vec<(Vec<u8>, Vec<u8>)>,
     ) -> Result<(), RestoreError> {
         for (key, value) in rows {
-            self.scores.rows.load(key.get(1..).unwrap_or_default(), &value)?;
+            self.retired
+                .scores
+                .rows
+                .load(key.get(1..).unwrap_or_default(), &value)?;
         }
-        self.scores.evicted.remove(&sitting);
+        self.retired.scores.evicted.remove(&sitting);
         Ok(())
     }
 }

@@ -7,38 +7,39 @@ use protocol::{
     ids::{CandidateId, ItemNo, SittingId},
 };
 
+use super::{ScoreSet, ScoreSetKey};
 use crate::{
     model::command::{ScoreInputs, ScoreRecord, ScoreRow},
     state::State,
     storage::row::{RowKey as _, value_bytes},
-    tables::scores::{ScoreSet, ScoreSetKey},
 };
 
 impl State {
     /// All sets of scores of a sitting, by answer key version.
     pub fn score_sets(&self, sitting: SittingId) -> impl Iterator<Item = (ScoreSetKey, &ScoreSet)> {
-        self.scores.sets_of(sitting).map(|(key, set)| (*key, set))
+        self.retired.scores.sets_of(sitting).map(|(key, set)| (*key, set))
     }
 
     /// Returns the score set in force, which is the one that was completed last. Returns `None` before the sitting is
     /// scored.
     pub fn current_scores(&self, sitting: SittingId) -> Option<ScoreSetKey> {
-        self.scores.current(sitting)
+        self.retired.scores.current(sitting)
     }
 
     /// Returns a set's scores in candidate order.
     pub fn scores(&self, set: ScoreSetKey) -> impl Iterator<Item = &ScoreRow> {
-        self.scores.of(set)
+        self.retired.scores.of(set)
     }
 
     pub fn score(&self, set: ScoreSetKey, candidate: CandidateId) -> Option<&ScoreRow> {
-        self.scores.get(set, candidate)
+        self.retired.scores.get(set, candidate)
     }
 
     /// Returns a set's scores of the candidates after `candidate`, in ascending order, for pagination.
     pub fn scores_after(&self, set: ScoreSetKey, candidate: CandidateId) -> impl Iterator<Item = &ScoreRow> {
         let last = Bound::Included((set, CandidateId(u32::MAX)));
         let rows = self
+            .retired
             .scores
             .loaded(set)
             .range((Bound::Excluded((set, candidate)), last));
@@ -47,7 +48,7 @@ impl State {
 
     /// Returns the inputs from which a score set was computed, or `None` for a set from before cluster level 5.
     pub fn score_record(&self, set: ScoreSetKey) -> Option<ScoreRecord> {
-        self.scores.records.get(&set).copied()
+        self.retired.scores.records.get(&set).copied()
     }
 
     /// Returns the fingerprint of the inputs that a scoring of the sitting would use now. It also works for an evicted
@@ -73,6 +74,6 @@ impl State {
     }
 
     pub fn score_count(&self, set: ScoreSetKey) -> u32 {
-        self.scores.count(set)
+        self.retired.scores.count(set)
     }
 }

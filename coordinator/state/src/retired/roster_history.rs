@@ -26,22 +26,14 @@ use crate::{
         paged_table::PagedTable,
         table::{Table, Tag},
     },
-    tables::cohorts::{Cohorts, Group},
+    tables::{
+        cohorts::{Cohorts, Group},
+        person::Person,
+    },
 };
 
 /// The number of a snapshot of the roster, starting at 1.
 type Generation = u32;
-
-/// The person who has a candidate number in one sitting. A later roster may give the number to somebody else.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Person<'a> {
-    pub name: &'a str,
-    /// The roll number, which may be empty.
-    pub roll: &'a str,
-    pub district: DistrictId,
-    /// The person's batch, or their exam and sitting.
-    pub group: Group<&'a str>,
-}
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct RosterEntry {

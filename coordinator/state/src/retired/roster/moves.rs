@@ -5,10 +5,13 @@
 use protocol::ids::{CandidateId, DistrictId};
 use serde::{Deserialize, Serialize};
 
-use super::Registry;
-use crate::model::{
-    effects::{Changes, Outcome},
-    rejection::Rejection,
+use super::Roster;
+use crate::{
+    model::{
+        effects::{Changes, Outcome},
+        rejection::Rejection,
+    },
+    tables::registry::Registry,
 };
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -16,15 +19,16 @@ pub(crate) struct MoveRow {
     pub(crate) to: DistrictId,
 }
 
-impl Registry {
+impl Roster {
     /// Records moves to be made later. A later import of the same candidate cancels the recorded move.
     pub(crate) fn move_later(
         &mut self,
+        registry: &Registry,
         moves: &[(CandidateId, DistrictId)],
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
         for (_, to) in moves {
-            self.known_district(*to)?;
+            registry.known_district(*to)?;
         }
         for (candidate, to) in moves {
             if self.candidates.contains(candidate) {

@@ -2,6 +2,7 @@
 
 use protocol::{ids::CandidateId, roster::Candidate};
 
+use super::{removals::Removal, roster_history::Overwritten};
 use crate::{
     model::{
         command::{Command, Stamped},
@@ -9,15 +10,11 @@ use crate::{
         rejection::Rejection,
     },
     state::State,
-    tables::{
-        registry::Clashes,
-        removals::Removal,
-        roster_history::{Overwritten, Person},
-    },
+    tables::{person::Person, registry::Clashes},
 };
 
 impl State {
-    pub(super) fn decide_roster(
+    pub(crate) fn decide_roster(
         &mut self,
         stamped: &Stamped,
         changes: &mut Changes,
@@ -38,10 +35,18 @@ impl State {
             Command::EnrolPastWithdrawn { candidates } => {
                 self.enrol(candidates, Some(Clashes::NotWithdrawn), stamped, changes)
             }
-            Command::MoveLater { moves } => self.registry.move_later(moves, changes),
-            Command::SetNeeds { candidates } => self.registry.set_needs(candidates, changes),
-            Command::SetChoices(choices) => self.registry.set_choices(choices, changes),
-            Command::SetSeats(seats) => self.registry.set_seats(seats, changes),
+            Command::MoveLater { moves } => self.retired.roster.move_later(&self.registry, moves, changes),
+            Command::SetNeeds { candidates } => {
+                self.retired
+                    .roster
+                    .set_needs(&mut self.registry, candidates, changes)
+            }
+            Command::SetChoices(choices) => {
+                self.retired
+                    .roster
+                    .set_choices(&mut self.registry, choices, changes)
+            }
+            Command::SetSeats(seats) => self.retired.roster.set_seats(&mut self.registry, seats, changes),
             // `decide` routes only the commands above to this function.
             _ => Err(Rejection::Misrouted),
         }
@@ -56,15 +61,21 @@ impl State {
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
         let overwritten = self.overwritten_by(candidates);
-        self.roster_history.check_room(&overwritten)?;
+        self.retired.roster_history.check_room(&overwritten)?;
         let outcome = match rule {
-            Some(rule) => self.registry.enrol(candidates, rule, changes),
-            None => self.registry.import_candidates(candidates, changes),
+            Some(rule) => self
+                .retired
+                .roster
+                .enrol(&mut self.registry, candidates, rule, changes),
+            None => self
+                .retired
+                .roster
+                .import_candidates(&mut self.registry, candidates, changes),
         }?;
         let past: Vec<_> = self.past_sittings(stamped.at).map(|past| past.id).collect();
-        self.roster_history.save(&past, overwritten, changes);
+        self.retired.roster_history.save(&past, overwritten, changes);
         for candidate in candidates {
-            self.removals.end(candidate.id, stamped.at, changes);
+            self.retired.removals.end(candidate.id, stamped.at, changes);
             self.share_code(candidate.id, candidate.code_hash, stamped.at, changes);
         }
         Ok(outcome)
@@ -79,9 +90,11 @@ impl State {
             Clashes::NotWithdrawn
         };
         let alone = std::slice::from_ref(candidate);
-        self.roster_history.check_room(&self.overwritten_by(alone))?;
+        self.retired
+            .roster_history
+            .check_room(&self.overwritten_by(alone))?;
         self.registry.check_clash(candidate, rule)?;
-        self.registry.check_import(alone)
+        self.retired.roster.check_import(&self.registry, alone)
     }
 
     fn remove(
@@ -101,8 +114,10 @@ impl State {
                 reason: reason.to_owned(),
                 until: None,
             };
-            self.removals.begin(removal, changes)?;
-            self.registry.remove_candidate(id, changes);
+            self.retired.removals.begin(removal, changes)?;
+            self.retired
+                .roster
+                .remove_candidate(&mut self.registry, id, changes);
         }
         Ok(Outcome::Done)
     }
@@ -117,7 +132,7 @@ impl State {
             return Ok(Outcome::Done);
         }
         let removal = self.removal(id).ok_or(Rejection::UnknownCandidate(id))?.clone();
-        let (seats, choices) = (self.registry.seats_of(id), self.choices(id).clone());
+        let (seats, choices) = (self.retired.roster.seats_of(id), self.choices(id).clone());
         // An exam may have changed the candidate's access code since the removal.
         let code_hash = self.code_hash(id).unwrap_or(removal.candidate.code_hash);
         self.enrol(
@@ -129,11 +144,18 @@ impl State {
             stamped,
             changes,
         )?;
-        self.registry.set_needs(&[(id, removal.needs)], changes)?;
-        self.registry
-            .move_later(removal.moves_to.map(|to| (id, to)).as_slice(), changes)?;
-        self.registry.set_choices(&[(id, choices)], changes)?;
-        self.registry.set_seats(&seats, changes)
+        self.retired
+            .roster
+            .set_needs(&mut self.registry, &[(id, removal.needs)], changes)?;
+        self.retired.roster.move_later(
+            &self.registry,
+            removal.moves_to.map(|to| (id, to)).as_slice(),
+            changes,
+        )?;
+        self.retired
+            .roster
+            .set_choices(&mut self.registry, &[(id, choices)], changes)?;
+        self.retired.roster.set_seats(&mut self.registry, &seats, changes)
     }
 
     fn overwritten_by(&self, candidates: &[Candidate]) -> Vec<Overwritten> {

@@ -1,11 +1,11 @@
-//! Applies scores, review decisions and name corrections, after checking that the sitting, item or answer key that they
-//! name exists.
+//! Applies scores and name corrections, after checking that the sitting or answer key that they name exists.
 
 use protocol::{
     ids::{KeyVersion, SittingId},
     merge::LatePolicy,
 };
 
+use super::ScoreSetKey;
 use crate::{
     model::{
         command::{Command, Stamped},
@@ -13,11 +13,10 @@ use crate::{
         rejection::Rejection,
     },
     state::State,
-    tables::scores::ScoreSetKey,
 };
 
 impl State {
-    pub(super) fn decide_scores(
+    pub(crate) fn decide_scores(
         &mut self,
         stamped: &Stamped,
         changes: &mut Changes,
@@ -31,7 +30,8 @@ impl State {
                 last,
             } => {
                 let set = self.known_set(*sitting, *key_version, *policy)?;
-                self.scores
+                self.retired
+                    .scores
                     .record(set, scores, *last, self.registry.items_max(), stamped, changes)
             }
             Command::RecordScoreInputs {
@@ -41,22 +41,13 @@ impl State {
                 record,
             } => {
                 let set = self.known_set(*sitting, *key_version, *policy)?;
-                self.scores.records.put(changes, set, *record);
+                self.retired.scores.records.put(changes, set, *record);
                 Ok(Outcome::Done)
-            }
-            Command::DecideReview {
-                attempt,
-                item,
-                decision,
-            } => {
-                self.known_item(attempt.sitting, *item)?;
-                let item = ((attempt.sitting, attempt.candidate), *item);
-                self.decisions.add(item, decision, stamped, changes)
             }
             Command::CorrectNames { sitting, names } => {
                 self.sitting(*sitting)
                     .ok_or(Rejection::UnknownSitting(*sitting))?;
-                self.roster_history.correct(*sitting, names, changes)
+                self.retired.roster_history.correct(*sitting, names, changes)
             }
             // `decide` routes only the commands above to this function.
             _ => Err(Rejection::Misrouted),

@@ -6,8 +6,10 @@ use protocol::{
     time::Instant,
 };
 
-use super::{MUMBAI, SITTING, World, candidate, sitting};
-use crate::{Command, LEVEL, NewSitting, Rejection, Stamped, State};
+use crate::{
+    Command, LEVEL, NewSitting, Rejection, Stamped, State,
+    tests::{MUMBAI, SITTING, World, candidate, sitting},
+};
 
 fn rename_at(world: &mut World, at: i64, id: u32, name: &str) {
     let candidates = vec![Candidate {

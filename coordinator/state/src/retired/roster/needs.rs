@@ -10,17 +10,21 @@ use protocol::{
     needs::Needs,
 };
 
-use super::{Registry, roster::PageKind};
-use crate::model::{
-    bounds::count_within,
-    effects::{Changes, Outcome},
-    rejection::Rejection,
+use super::{PageKind, Roster};
+use crate::{
+    model::{
+        bounds::count_within,
+        effects::{Changes, Outcome},
+        rejection::Rejection,
+    },
+    tables::registry::Registry,
 };
 
-impl Registry {
+impl Roster {
     /// Replaces candidates' accessibility needs, skipping candidates who are not on the roster.
     pub(crate) fn set_needs(
         &mut self,
+        registry: &mut Registry,
         candidates: &[(CandidateId, Needs)],
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
@@ -38,7 +42,7 @@ impl Registry {
                 self.needs.put(changes, *id, needs.clone());
             }
         }
-        self.send_pages(PageKind::Needs, touched, changes);
+        self.send_pages(registry, PageKind::Needs, touched, changes);
         Ok(Outcome::Done)
     }
 

@@ -9,8 +9,10 @@ use protocol::{
     merge::LatePolicy,
 };
 
-use super::{PAPER, SITTING, World};
-use crate::{Command, ScoreRow, ScoreSetKey};
+use crate::{
+    Command, ScoreRow, ScoreSetKey,
+    tests::{PAPER, SITTING, World},
+};
 
 fn row(candidate: u32, total: &str) -> ScoreRow {
     ScoreRow {

@@ -1,0 +1,4 @@
+//! Replays the retired commands, and checks that the proposer refuses them.
+
+mod roster_history;
+mod scores;

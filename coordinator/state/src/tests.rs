@@ -48,7 +48,7 @@ mod subjects;
 mod tallies;
 mod years;
 
-pub(crate) use golden::{Golden, golden_publication};
+pub(crate) use golden::{Golden, golden_commands, golden_publication};
 
 pub(crate) const PAPER: PaperRef = PaperRef {
     paper: PaperId(1),

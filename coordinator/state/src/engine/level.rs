@@ -1,8 +1,8 @@
 //! The cluster's level, which determines the commands that every coordinator is known to support.
 //!
 //! A coordinator stops at a command that it does not know, and once a new command is in the Raft log, no coordinator
-//! can be downgraded. New commands therefore wait until an operator raises the level with `parikshactl upgrade finish`.
-//! Until then, a new command is replaced by an older equivalent if one exists ([`Command::at_level`]).
+//! can be downgraded. New commands therefore wait until the leader raises the level at the finish of an upgrade.
+//! Until then, a node joins or moves by an older equivalent of the command ([`Command::at_level`]).
 
 use crate::{model::command::Command, state::State};
 
@@ -127,8 +127,6 @@ impl Command {
                 public_url,
                 https_names,
             },
-            Self::PlanPastWithdrawn { sitting, versions } => Self::PlanSitting { sitting, versions },
-            Self::EnrolPastWithdrawn { candidates } => Self::Enrol { candidates },
             // A command without a predecessor waits for the upgrade, which is the safe default for a new command.
             _ => return None,
         })
@@ -142,16 +140,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_earlier_coordinators_do_not_know_is_said_in_their_words_or_not_at_all() {
-        let enrol = Command::EnrolPastWithdrawn {
-            candidates: Vec::new(),
-        };
-        assert_eq!(enrol.clone().at_level(1), Some(enrol.clone()));
-        let known = Command::Enrol {
-            candidates: Vec::new(),
-        };
-        assert_eq!(enrol.at_level(0), Some(known.clone()));
-        assert_eq!(known.clone().at_level(0), Some(known));
+    fn a_command_without_a_predecessor_waits_for_its_level() {
         let removal = Command::RemoveNode {
             node: NodeId(1),
             token_key: Hash::ZERO,

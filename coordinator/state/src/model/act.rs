@@ -33,27 +33,26 @@ pub enum Act {
         /// The reason, which is shown to candidates.
         reason: String,
     } = 3,
-    /// Allowed one officer to get all shares of a paper's key. Retired: see [`crate::State::refuse_retired`].
+    /// Retired. Allows one officer to get all shares of a paper's key.
     Deal(PaperRef) = 4,
-    /// Adds an officer. Except for a cluster's first officers, [`Act::AppointOfficer`] supersedes it.
+    /// Retired. Adds an officer whose secret the proposer made.
     AddOfficer {
         name: String,
         /// The BLAKE3 hash of the officer's token.
         token_hash: Hash,
     } = 5,
-    /// Removes an officer. Superseded by [`Act::DismissOfficer`].
+    /// Retired. Removes an officer, even if only one is left.
     RemoveOfficer {
         name: String,
     } = 6,
-    /// Adds an officer who has generated their own secret. Both approvals name the same hash, so neither approver can
-    /// substitute another secret. [`Act::AddOfficer`] is still proposed for a cluster's first officers, and appears in
-    /// older logs.
+    /// Retired. Adds an officer who has generated their own secret. Both approvals name the same hash, so neither
+    /// approver can substitute another secret.
     AppointOfficer {
         name: String,
         /// The BLAKE3 hash of the officer's secret.
         secret_hash: Hash,
     } = 7,
-    /// The same as [`Act::Deal`] with a given number of shares, and also retired.
+    /// Retired. The same as [`Act::Deal`] with a given number of shares.
     DealShares {
         paper: PaperRef,
         /// The number of officers who receive a share.
@@ -61,8 +60,7 @@ pub enum Act {
         /// The number of shares needed to recover the key.
         need: u8,
     } = 8,
-    /// Removes an officer, provided that two others remain. Older logs contain [`Act::RemoveOfficer`], which could
-    /// leave a single officer who is then free to appoint anyone.
+    /// Retired. Removes an officer, provided that two others remain.
     DismissOfficer {
         name: String,
     } = 9,

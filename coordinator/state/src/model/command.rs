@@ -2,7 +2,7 @@
 //! every coordinator, so it carries every non-deterministic input: time, secrets and hashes.
 //!
 //! The numbers of the variants and the order of their fields are the stored format. Add new commands to a subject,
-//! inside [`Command::Subject`].
+//! inside [`Command::Subject`]. A variant that is marked as retired is only replayed: see [`crate::retired`].
 
 mod content;
 mod spec;
@@ -110,7 +110,7 @@ pub enum Command {
         /// The time at which the token was presented.
         at: Instant,
     } = 3,
-    /// Adds or updates at most [`protocol::limits::ROSTER_PAGE_MAX`] candidates in the roster. Returns
+    /// Retired. Adds or updates at most [`protocol::limits::ROSTER_PAGE_MAX`] candidates in the roster. Returns
     /// [`crate::Outcome::Candidates`].
     ImportCandidates { candidates: Vec<Candidate> } = 4,
     /// Uploads the next chunk of a blob, of at most [`protocol::limits::BLOB_CHUNK_BYTES`]. Chunks must arrive in
@@ -148,7 +148,7 @@ pub enum Command {
         /// The complete corrected answer key, wrapped under the cluster key.
         wrapped_answer_key: Vec<u8>,
     } = 7,
-    /// Creates a sitting, without checking for overlaps. Returns [`crate::Outcome::Sitting`].
+    /// Retired. Creates a sitting, without checking for overlaps. Returns [`crate::Outcome::Sitting`].
     CreateSitting(NewSitting) = 8,
     /// Releases a paper's key to the districts that need it. Releasing the same key again changes nothing.
     Release {
@@ -162,7 +162,7 @@ pub enum Command {
         /// The encoded frames, of at most [`protocol::limits::ENTRY_BYTES_MAX`] in total.
         frames: Vec<Bytes>,
     } = 10,
-    /// Records one batch of a sitting's scores under one version of the answer key. A scoring may span several
+    /// Retired. Records one batch of a sitting's scores under one version of the answer key. A scoring may span several
     /// commands. Returns [`crate::Outcome::Scores`].
     RecordScores {
         sitting: SittingId,
@@ -224,7 +224,7 @@ pub enum Command {
         /// The versions of the node program that may serve the sitting.
         versions: VersionRange,
     } = 21,
-    /// Like [`Command::ImportCandidates`], but rejected if a candidate would have two overlapping sittings.
+    /// Retired. Like [`Command::ImportCandidates`], but rejected if a candidate would have two overlapping sittings.
     Enrol { candidates: Vec<Candidate> } = 22,
     /// Like [`Command::UseJoin`], but rejected if the new machine claims another machine's host name or address.
     /// Returns [`crate::Outcome::Joined`].
@@ -248,8 +248,8 @@ pub enum Command {
         coordinator: CoordinatorId,
         names: Vec<String>,
     } = 24,
-    /// Records moves to another district that must wait until the candidate's exam is over. The leader then carries
-    /// them out.
+    /// Retired. Records moves to another district that must wait until the candidate's exam is over. The leader then
+    /// carries them out.
     MoveLater {
         /// Each candidate with their new district. There are at most [`protocol::limits::ROSTER_PAGE_MAX`].
         moves: Vec<(CandidateId, DistrictId)>,
@@ -260,7 +260,7 @@ pub enum Command {
         /// The versions of the node program that may serve the sitting.
         versions: VersionRange,
     } = 26,
-    /// Like [`Command::Enrol`], but sittings of withdrawn papers do not count as overlaps.
+    /// Retired. Like [`Command::Enrol`], but sittings of withdrawn papers do not count as overlaps.
     EnrolPastWithdrawn { candidates: Vec<Candidate> } = 27,
     /// Re-registers a node that a restore from backup has lost, because it joined after that backup. The proposer has
     /// checked that the node was a member.
@@ -321,7 +321,7 @@ pub enum Command {
     Reopen { district: DistrictId, order: Reopening } = 36,
     /// Records the URL that a coordinator reports for its ops API.
     NoteOpsUrl { coordinator: CoordinatorId, url: String } = 37,
-    /// Replaces the accessibility needs of registered candidates.
+    /// Retired. Replaces the accessibility needs of registered candidates.
     SetNeeds {
         /// Each candidate with their complete new needs.
         candidates: Vec<(CandidateId, Needs)>,
@@ -371,7 +371,7 @@ pub enum Command {
         /// The host names and addresses that its HTTPS certificate is for.
         https_names: Vec<String>,
     } = 43,
-    /// Records what a set of scores was computed from.
+    /// Retired. Records what a set of scores was computed from.
     RecordScoreInputs {
         sitting: SittingId,
         key_version: KeyVersion,
@@ -385,7 +385,7 @@ pub enum Command {
         item: ItemNo,
         decision: NewDecision,
     } = 45,
-    /// Corrects names and roll numbers in the results of one sitting. The roster stays as it is.
+    /// Retired. Corrects names and roll numbers in the results of one sitting. The roster stays as it is.
     CorrectNames {
         sitting: SittingId,
         /// At most [`protocol::limits::ROSTER_PAGE_MAX`] corrections.
@@ -425,15 +425,15 @@ pub enum Command {
         /// The reason, which is recorded in the audit log.
         reason: String,
     } = 50,
-    /// Removes a candidate from the roster. Their attempts and results remain, and a later roster can register the
-    /// number again.
+    /// Retired. Removes a candidate from the roster. Their attempts and results remain, and a later roster can register
+    /// the number again.
     RemoveCandidate {
         /// The candidate to remove. Removing them a second time changes nothing.
         candidate: CandidateId,
         /// The reason, which is stored with the removal.
         reason: String,
     } = 51,
-    /// Undoes a removal: the candidate has their access code, extra time and accessibility needs again.
+    /// Retired. Undoes a removal: the candidate has their access code, extra time and accessibility needs again.
     RestoreCandidate {
         /// The candidate to restore. Nothing changes if the roster already has this number.
         candidate: CandidateId,
@@ -486,12 +486,12 @@ pub enum Command {
     } = 60,
     /// Records when a coordinator made its last backup.
     NoteBackup(CoordinatorId, Instant) = 61,
-    /// Replaces candidates' seats, each in the candidate's current district or the one that they are waiting to move
-    /// to. The default `Seat` means no seat.
+    /// Retired. Replaces candidates' seats, each in the candidate's current district or the one that they are waiting
+    /// to move to. The default `Seat` means no seat.
     SetSeats(Vec<(CandidateId, DistrictId, Seat)>) = 62,
     /// Records in the audit log that somebody was given the halls' codes. The text names the districts and days.
     NoteHallSheets(String) = 63,
-    /// Replaces candidates' mediums and electives.
+    /// Retired. Replaces candidates' mediums and electives.
     SetChoices(Vec<(CandidateId, Choices)>) = 64,
     /// Sets the electives of the sealed paper with this blob hash. It precedes [`Self::PublishPaper`], so that no
     /// published paper ever lacks its electives.

@@ -70,12 +70,10 @@ impl State {
         })
     }
 
-    /// Returns a candidate's entry in each list that has or had them: the roster first, then their exams, newest first.
+    /// Returns a candidate's entry in each list that has or had them: their exams, newest first, and then the roster.
     pub fn entrants(&self, id: CandidateId) -> impl Iterator<Item = Entrant<'_>> {
         let exams = self.exams_of(id).iter().rev().copied().map(Some);
-        std::iter::once(None)
-            .chain(exams)
-            .filter_map(move |exam| self.entrant(exam, id))
+        exams.chain([None]).filter_map(move |exam| self.entrant(exam, id))
     }
 
     /// Returns a candidate's seat, or `None` if they have neither a seat nor a hall.

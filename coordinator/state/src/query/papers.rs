@@ -70,13 +70,15 @@ impl State {
     }
 
     /// Returns the papers that are authorised or scheduled for release by `now`, and are neither released nor
-    /// withdrawn.
+    /// withdrawn. It leaves out the papers of sittings by batch, whose release the proposer refuses.
     pub fn due_releases(&self, now: Instant) -> Vec<PaperRef> {
         let consent = &self.registry.consent;
         let scheduled = consent.schedules.iter().filter(|(_, row)| row.at <= now);
         let mut due: Vec<PaperRef> = scheduled.map(|(paper, _)| *paper).collect();
         due.extend(consent.authorised.iter().map(|(paper, _)| *paper));
-        due.retain(|paper| !self.is_released(*paper) && self.withdrawal(*paper).is_none());
+        due.retain(|paper| {
+            !self.is_released(*paper) && self.withdrawal(*paper).is_none() && !self.is_paper_by_batch(*paper)
+        });
         due.sort_unstable();
         due.dedup();
         due

@@ -1,7 +1,7 @@
 //! Sittings by batch: sittings outside any exam, which admitted a batch of the roster. An adopted sitting belongs to
 //! its exam, and is not one of them.
 
-use protocol::{sitting::Sitting, time::Instant};
+use protocol::{ids::PaperRef, sitting::Sitting, time::Instant};
 
 use crate::{state::State, tables::registry::Terms};
 
@@ -21,5 +21,11 @@ impl State {
             !is_over(self.last_close(sitting)) && self.district_terms(sitting).any(is_open_at)
         };
         self.sittings_in(None).filter(is_open).collect()
+    }
+
+    /// Whether a paper has sittings, and all of them are by batch.
+    pub(crate) fn is_paper_by_batch(&self, paper: PaperRef) -> bool {
+        let mut sittings = self.sittings_on(paper).peekable();
+        sittings.peek().is_some() && sittings.all(|one| one.exam_name().is_none())
     }
 }

@@ -16,6 +16,13 @@ use super::removals::Removal;
 use crate::state::State;
 
 impl State {
+    /// Returns the roster's name for a candidate, below feature level 13. A new registration without a name then takes
+    /// it before any exam's. From that level the roster is never corrected, so the exams come first.
+    pub(crate) fn name_from_roster(&self, id: CandidateId) -> Option<&str> {
+        let listed = self.roster_entry(id).filter(|_| self.level() < 13);
+        listed.map(|one| one.name.as_str())
+    }
+
     /// Returns a candidate's current roster entry. A past sitting may have kept an older entry.
     pub fn candidate(&self, id: CandidateId) -> Option<&Candidate> {
         self.retired.roster.candidates.get(&id).map(|row| &row.candidate)

@@ -1,4 +1,5 @@
 //! Replays the retired commands, and checks that the proposer refuses them.
 
+mod refusal;
 mod roster_history;
 mod scores;

@@ -31,11 +31,8 @@ fn add(name: &str) -> Act {
     }
 }
 
-fn release() -> Command {
-    Command::Release {
-        paper: PAPER,
-        key: KEY,
-    }
+fn release(paper: PaperRef) -> Command {
+    Command::Release { paper, key: KEY }
 }
 
 fn with_officers() -> World {
@@ -50,52 +47,54 @@ fn without_officers_one_operator_releases_and_with_them_two_officers_must() {
     let mut world = World::ready();
     assert!(decide(&mut world, Act::Release(PAPER), None));
     let mut world = with_officers();
-    assert_eq!(world.refused(release()), Rejection::TwoNeeded(PAPER));
+    let paper = world.publish(None, b"of no sitting by batch");
+    assert_eq!(world.refused(release(paper)), Rejection::TwoNeeded(paper));
     assert_eq!(
-        refused(&mut world, Act::Release(PAPER), None),
+        refused(&mut world, Act::Release(paper), None),
         Rejection::OfficerNeeded
     );
-    let nobody = refused(&mut world, Act::Release(PAPER), Some("Ravi"));
+    let nobody = refused(&mut world, Act::Release(paper), Some("Ravi"));
     assert_eq!(nobody, Rejection::UnknownOfficer("Ravi".into()));
-    assert!(!decide(&mut world, Act::Release(PAPER), Some("Asha")));
-    assert_eq!(world.refused(release()), Rejection::TwoNeeded(PAPER));
-    let again = refused(&mut world, Act::Release(PAPER), Some("Asha"));
+    assert!(!decide(&mut world, Act::Release(paper), Some("Asha")));
+    assert_eq!(world.refused(release(paper)), Rejection::TwoNeeded(paper));
+    let again = refused(&mut world, Act::Release(paper), Some("Asha"));
     assert_eq!(again, Rejection::SameOfficer("Asha".into()));
-    assert!(decide(&mut world, Act::Release(PAPER), Some("Vikram")));
-    assert_eq!(world.state.due_releases(Instant(0)), [PAPER]);
-    world.apply(release());
-    assert!(world.state.is_released(PAPER));
+    assert!(decide(&mut world, Act::Release(paper), Some("Vikram")));
+    assert_eq!(world.state.due_releases(Instant(0)), [paper]);
+    world.apply(release(paper));
+    assert!(world.state.is_released(paper));
     assert_eq!(world.state.due_releases(Instant(0)), []);
-    let by = world.state.authorised(PAPER).map(|row| row.by.clone());
+    let by = world.state.authorised(paper).map(|row| row.by.clone());
     assert_eq!(by.as_deref(), Some("Asha and Vikram"));
 }
 
 #[test]
 fn two_approvals_of_different_things_are_not_two() {
     let mut world = with_officers();
+    let paper = world.publish(None, b"of no sitting by batch");
     let at = |ms| Act::Schedule {
-        paper: PAPER,
+        paper,
         at: Instant(ms),
     };
     assert!(!decide(&mut world, at(1_000), Some("Asha")));
     assert!(!decide(&mut world, at(2_000), Some("Vikram")), "another time");
-    assert!(!decide(&mut world, Act::Release(PAPER), Some("Vikram")));
+    assert!(!decide(&mut world, Act::Release(paper), Some("Vikram")));
     assert!(decide(&mut world, at(2_000), Some("Asha")));
     assert_eq!(
-        world.state.schedule(PAPER).map(|row| row.at),
+        world.state.schedule(paper).map(|row| row.at),
         Some(Instant(2_000))
     );
     assert_eq!(world.state.due_releases(Instant(1_999)), []);
-    assert_eq!(world.state.due_releases(Instant(2_000)), [PAPER]);
+    assert_eq!(world.state.due_releases(Instant(2_000)), [paper]);
     assert_eq!(
-        world.refused(release()),
-        Rejection::TwoNeeded(PAPER),
+        world.refused(release(paper)),
+        Rejection::TwoNeeded(paper),
         "its time has not come"
     );
     let stamped = Stamped {
         at: Instant(2_000),
         by: "schedule".into(),
-        command: release(),
+        command: release(paper),
     };
     assert_eq!(world.state.apply(&stamped).outcome, Ok(Outcome::Done));
 }
@@ -155,7 +154,7 @@ fn a_withdrawn_paper_stays_so_and_every_district_that_has_it_learns_it() {
         reason: "two items are misprinted".into(),
     };
     assert!(decide(&mut world, withdraw(), None));
-    assert_eq!(world.refused(release()), Rejection::Withdrawn(PAPER));
+    assert_eq!(world.refused(release(PAPER)), Rejection::Withdrawn(PAPER));
     assert_eq!(refused(&mut world, withdraw(), None), Rejection::Withdrawn(PAPER));
     let news = world.state.feed(MUMBAI, before, 100);
     assert!(matches!(

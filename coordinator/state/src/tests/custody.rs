@@ -180,19 +180,6 @@ fn only_a_paper_outside_exams_is_dealt_to_one_officer_and_that_is_remembered() {
 }
 
 #[test]
-fn a_waiting_request_for_all_shares_can_be_rejected_but_not_approved() {
-    let mut world = with_officers();
-    world.apply(by("Asha", &openly(PAPER)));
-    assert!(world.state.refuse_retired(&approve(&world, "Balu")).is_err());
-    let reject = Command::RejectRequest {
-        request: waiting(&world).remove(0),
-        officer: "Balu".into(),
-        reason: "retired".into(),
-    };
-    world.state.refuse_retired(&reject).unwrap();
-}
-
-#[test]
 fn dealings_of_earlier_versions_are_found_in_the_audit_log() {
     for levels in [&[6, 9][..], &[6, 7, 9], &[8, 9]] {
         let mut world = World::ready();

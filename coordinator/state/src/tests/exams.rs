@@ -240,6 +240,43 @@ fn a_new_access_code_holds_in_every_list_and_reaches_every_district() {
 }
 
 #[test]
+fn from_level_13_a_further_exam_takes_the_name_from_the_last_exam_and_not_from_the_roster() {
+    for (level, expected) in [(12, "Candidate 1"), (13, "Asha")] {
+        let mut world = world();
+        world.apply(Command::FinishUpgrade { level });
+        world.apply(register("one", &[(1, in_district(PUNE))]));
+        world.apply(register("two", &[(1, Patch::default())]));
+        let entrant = world.state.entrant(Some(ExamId::of("two")), CandidateId(1));
+        assert_eq!(entrant.unwrap().name, expected);
+    }
+}
+
+#[test]
+fn an_exams_new_code_replaces_that_of_the_roster_also_after_a_removal_there() {
+    let (mut world, code_hash) = (world(), Hash([1; 32]));
+    world.apply(Command::RemoveCandidate {
+        candidate: CandidateId(2),
+        reason: "x".into(),
+    });
+    for id in [1, 2].map(CandidateId) {
+        let entry = |code_hash| {
+            vec![Entry {
+                id,
+                code_hash,
+                patch: in_district(PUNE),
+            }]
+        };
+        world.apply(exam(ExamCommand::Register(
+            ExamId::of("one"),
+            entry(Some(code_hash)),
+        )));
+        world.apply(exam(ExamCommand::Remove(ExamId::of("one"), id, "x".into())));
+        world.apply(exam(ExamCommand::Register(ExamId::of("two"), entry(None))));
+        assert_eq!(world.state.code_hash(id), Some(code_hash));
+    }
+}
+
+#[test]
 fn numbers_are_given_out_once_and_pass_over_those_in_use() {
     let mut world = world();
     world.apply(Command::Enrol {

@@ -14,3 +14,18 @@ mod subjects;
 
 pub(crate) use samples::publication as golden_publication;
 pub(crate) use subjects::Golden;
+
+use crate::{Command, GOLDEN};
+
+/// Returns every golden command, with every act and every subject's command wrapped as a command.
+pub(crate) fn golden_commands() -> Vec<Command> {
+    let plain = commands::commands().into_iter().map(|(_, command)| command);
+    let acts = acts::acts()
+        .into_iter()
+        .map(|(_, act)| samples::decide(act, None));
+    let subjects = GOLDEN.iter().flat_map(|golden| golden().commands);
+    plain
+        .chain(acts)
+        .chain(subjects.map(|(_, command, _)| Command::Subject(command)))
+        .collect()
+}

@@ -37,9 +37,11 @@ impl State {
     ) -> Result<Registration, Rejection> {
         let held = self.registered(exam, id);
         let blank = || {
-            let name = self.entrants(id).next().map(|known| known.name.to_owned());
+            let name = self
+                .name_from_roster(id)
+                .or_else(|| Some(self.entrants(id).next()?.name));
             Registration {
-                name: name.unwrap_or_default(),
+                name: name.unwrap_or_default().to_owned(),
                 ..Registration::default()
             }
         };

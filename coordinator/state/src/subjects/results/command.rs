@@ -40,7 +40,7 @@ const JSON_BYTES_MAX: usize = 16 * 1024;
 pub enum ResultCommand {
     /// Replaces the rules, with two officers' approval. The proposer has validated the JSON.
     SetRules(ExamId, String) = 0,
-    /// Withholds results, disqualifies or reinstates candidates, with two officers' approval. From feature level 10 on,
+    /// Retired. Withholds results, disqualifies or reinstates candidates, with two officers' approval.
     /// [`Self::OrderWithCases`] is proposed instead.
     Order(ExamId, Order) = 1,
     /// Adds a part to the draft of a publication.

@@ -22,6 +22,10 @@ fn a_command_with_its_time() {
 
 #[test]
 fn acts_of_officers() {
+    check_variants(&acts());
+}
+
+pub(super) fn acts() -> Vec<(&'static str, Act)> {
     let first = vec![
         ("000101", Act::Release(paper(1))),
         ("010201fd00d0ca9f17030000", schedule()),
@@ -63,7 +67,7 @@ fn acts_of_officers() {
         "0f 01 00 04 0172 01 020103",
         Act::ChangeVenues(change, [venue].into()),
     );
-    check_variants(&[first, super::level_seven::acts(), vec![of_subject, at_venues]].concat());
+    [first, super::level_seven::acts(), vec![of_subject, at_venues]].concat()
 }
 
 #[test]

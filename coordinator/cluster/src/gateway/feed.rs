@@ -19,7 +19,7 @@ use tokio::time::{Instant, timeout};
 
 use super::{Gateway, ServeError, access};
 
-/// The maximum number of documents read from the state at once. The largest, a page of the roster, is under 300 KB.
+/// The maximum number of documents read from the state at once. The largest, a page of registrations, is under 300 KB.
 const DOCUMENTS_MAX: usize = 16;
 
 /// The delay after a change, so that changes in quick succession are sent together. It is far below the one second
@@ -33,7 +33,7 @@ const CERTAIN_WITHIN: Duration = Duration::from_secs(2);
 const PROVED_FOR: Duration = Duration::from_secs(1);
 
 /// This long after a sitting closes, its nodes are assumed to have delivered it and had their documents compared. Older
-/// roster pages are then compared by revision only.
+/// pages of registrations are then compared by revision only.
 const SETTLED_AFTER_MS: i64 = 30 * 86_400_000;
 
 impl Gateway {

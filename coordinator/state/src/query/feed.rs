@@ -12,9 +12,9 @@ use protocol::{
     exam::{EditionNotice, ExamId, SignedEdition},
     feed::{
         Directory, District, Document, DocumentKey, FeedEntry, HeldDocument, NodeEntry, PaperNotice, Retired,
-        RosterPage, Withdrawal,
+        Withdrawal,
     },
-    ids::{CandidateId, DistrictId, NodeId, PaperRef, Revision},
+    ids::{DistrictId, NodeId, PaperRef, Revision},
     site::Site,
     sitting::Sitting,
     time::Instant,
@@ -22,7 +22,6 @@ use protocol::{
 
 use crate::{
     state::State,
-    storage::row::Offset,
     subjects::{closings::Stage, retirement::Audience},
     tables::registry::{NodeRow, SittingRow},
 };
@@ -50,7 +49,7 @@ impl State {
             .collect()
     }
 
-    /// Returns the roster and registration pages whose contents need not be compared with a node's copies in `held`.
+    /// Returns the pages of registrations whose contents need not be compared with a node's copies in `held`.
     /// Reading the pages of all years at each connection would take minutes.
     ///
     /// After a restore from backup, one revision can refer to two different contents. But a node with an identical copy
@@ -76,14 +75,8 @@ impl State {
         });
         let shared = shared.max().unwrap_or_default();
         let is_settled = |(revision, key): &(Revision, DocumentKey)| {
-            matches!(
-                key,
-                DocumentKey::Roster(_)
-                    | DocumentKey::Needs(_)
-                    | DocumentKey::Seats(_)
-                    | DocumentKey::Choices(_)
-                    | DocumentKey::Entrants(..)
-            ) && *revision < shared
+            matches!(key, DocumentKey::Entrants(..))
+                && *revision < shared
                 && held.get(key).is_some_and(|theirs| theirs.revision == *revision)
         };
         self.feed_index(site)
@@ -144,9 +137,6 @@ impl State {
         let codes = self.hall_codes_revision(district);
         index.extend(codes.map(|revision| (revision, DocumentKey::HallCodes)));
         index.extend(self.zone_revision().map(|revision| (revision, DocumentKey::Zone)));
-        if site.venue.is_none() {
-            index.extend(self.roster_documents(district));
-        }
         for &exam in &registry.active.exams {
             if !self.is_examiners_exam(Some(exam)) {
                 index.extend(self.documents_of_exam(site, exam));
@@ -154,20 +144,6 @@ impl State {
         }
         index.extend(self.sitting_documents(site, retired));
         index
-    }
-
-    fn roster_documents(&self, district: DistrictId) -> impl Iterator<Item = (Revision, DocumentKey)> {
-        let roster = &self.retired.roster;
-        let kinds = [
-            (&roster.needs_pages, DocumentKey::Needs as fn(u32) -> DocumentKey),
-            (&roster.seats_pages, DocumentKey::Seats),
-            (&roster.choices_pages, DocumentKey::Choices),
-            (&roster.pages, DocumentKey::Roster),
-        ];
-        kinds.into_iter().flat_map(move |(pages, key)| {
-            let own = pages.range((district, Offset(0))..=(district, Offset(u32::MAX)));
-            own.map(move |((_, page), row)| (row.revision, key(page.0)))
-        })
     }
 
     /// Lists the feed documents of a site's sittings and their papers. Each paper's documents are listed once, with the
@@ -265,7 +241,6 @@ impl State {
                 Document::WebCertificates(chains.collect())
             }
             DocumentKey::Directory => Document::Directory(self.directory_at(site)),
-            DocumentKey::Roster(page) => Document::Roster(self.roster_page(district, page)),
             DocumentKey::Entrants(exam, page) => Document::Entrants(self.entrants_page(site, exam, page)),
             DocumentKey::ExamTitle(exam) => {
                 Document::ExamTitle(exam, self.exam(exam)?.settings.title.clone())
@@ -274,12 +249,14 @@ impl State {
             DocumentKey::Edition(named) => Document::Edition(self.edition_notice(district, named)?),
             DocumentKey::Test(exam) => Document::Test(exam, self.test_notice(exam)?),
             DocumentKey::RetiredTests => Document::RetiredTests(self.retired_tests(district)?.1.clone()),
-            // Only `document_for` builds this document, because it depends on the audience.
-            DocumentKey::Retired => return None,
+            // Only `document_for` builds `Retired`, because it depends on the audience. No feed has the roster's pages.
+            DocumentKey::Retired
+            | DocumentKey::Roster(_)
+            | DocumentKey::Needs(_)
+            | DocumentKey::Seats(_)
+            | DocumentKey::Choices(_) => return None,
             DocumentKey::Zone => Document::Zone(self.zone_revision().map(|_| self.zone().clone())?),
             DocumentKey::HallCodes => Document::HallCodes(self.hall_codes(district)?),
-            DocumentKey::Needs(page) => Document::Needs(self.retired.roster.needs_page(district, page)),
-            DocumentKey::Seats(page) => Document::Seats(self.retired.roster.seats_page(district, page)),
             DocumentKey::Sitting(id) => match (self.sitting(id)?.clone(), self.replacement(id)) {
                 (sitting, Some(replacement)) => Document::Replacement(sitting, replacement.clone()),
                 (sitting, None) => Document::Sitting(sitting),
@@ -290,7 +267,6 @@ impl State {
                 amendment: registry.amendment_row(sitting, site)?.amendment.clone(),
             }),
             DocumentKey::TelephoneKey => Document::TelephoneKey(self.telephone_key(site)?),
-            DocumentKey::Choices(page) => Document::Choices(self.retired.roster.choices_page(district, page)),
             DocumentKey::Paper(paper) => match (self.paper_notice(paper)?, self.electives(paper)) {
                 (notice, Some(electives)) => Document::ElectivePaper(notice, electives.clone()),
                 (notice, None) => Document::Paper(notice),
@@ -365,16 +341,6 @@ impl State {
                 .map(|row| row.entry.clone())
                 .collect(),
         }
-    }
-
-    fn roster_page(&self, district: DistrictId, page: u32) -> RosterPage {
-        let held = self.retired.roster.page_index.get(&(district, Offset(page)));
-        let candidates = held
-            .into_iter()
-            .flatten()
-            .filter_map(|id| self.candidate(CandidateId(id)).cloned())
-            .collect();
-        RosterPage { page, candidates }
     }
 
     fn paper_notice(&self, paper: PaperRef) -> Option<PaperNotice> {

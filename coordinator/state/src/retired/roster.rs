@@ -1,7 +1,6 @@
-//! The roster's candidates, and the pages in which each district's nodes receive them.
+//! The roster's candidates, and the pages in which released versions sent them to each district's nodes.
 //!
-//! A candidate stays on their page while they stay in the district, so changing a candidate resends one page and not
-//! the whole roster.
+//! No feed has these pages. A change still gives its page a new revision, because the revisions are stored rows.
 
 mod choices;
 mod clashes;
@@ -107,7 +106,7 @@ impl Roster {
         Some((row.candidate.district, Offset(row.page)))
     }
 
-    /// Gives these pages new feed revisions, so that their districts receive them again.
+    /// Gives these pages new feed revisions.
     fn send_pages(
         &mut self,
         registry: &mut Registry,
@@ -125,24 +124,6 @@ impl Roster {
             };
             table.put(changes, page, PageRow { revision });
         }
-    }
-
-    /// Returns the candidates on a page for whom `value` returns `Some`, each with that value.
-    fn values_on_page<T>(
-        &self,
-        district: DistrictId,
-        page: u32,
-        value: impl Fn(CandidateId) -> Option<T>,
-    ) -> Vec<(CandidateId, T)> {
-        let on_page = self
-            .page_index
-            .get(&(district, Offset(page)))
-            .into_iter()
-            .flatten();
-        on_page
-            .map(CandidateId)
-            .filter_map(|id| Some((id, value(id)?)))
-            .collect()
     }
 
     pub(crate) fn import_candidates(
@@ -316,8 +297,7 @@ impl Roster {
         }
     }
 
-    /// Adds the emptied pages to the index after a restore. They must stay listed, so that nodes empty their copies
-    /// too.
+    /// Adds the emptied pages to the index after a restore. They count when a new candidate is placed.
     pub(crate) fn index_empty_pages(&mut self) {
         for (page, _) in self.pages.iter() {
             self.page_index.entry(*page).or_default();

@@ -14,8 +14,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use numbered::numbered;
 use protocol::{
     exam::{EntrantsPage, ExamId},
-    feed::{Document, DocumentKey, Retired, RetiredTests, RosterPage},
-    ids::{CandidateId, DistrictId, PaperRef, Revision, SittingId},
+    feed::{Document, DocumentKey, Retired, RetiredTests},
+    ids::{DistrictId, PaperRef, Revision, SittingId},
     site::Site,
     time::Instant,
 };
@@ -72,8 +72,7 @@ struct Past {
     listed: Retired,
     /// The retired exams. Their pages of registrations are sent empty.
     exams: BTreeSet<ExamId>,
-    /// The retired candidates of the roster. They are tracked individually, because one page can have people from
-    /// different years.
+    /// The retired candidates of the roster. No feed has the roster, but a replayed review must write the same row.
     people: RoaringBitmap,
 }
 
@@ -86,6 +85,7 @@ struct RetirementRow {
     sittings: BTreeMap<SittingId, Revision>,
     papers: BTreeMap<PaperRef, Revision>,
     exams: BTreeMap<ExamId, Revision>,
+    /// The roster's pages, which are kept for the same reason as [`Past::people`].
     pages: BTreeMap<u32, Revision>,
 }
 
@@ -108,10 +108,6 @@ impl RetirementRow {
     fn changed_at(&self, key: DocumentKey) -> Option<&Revision> {
         match key {
             DocumentKey::Entrants(exam, _) => self.exams.get(&exam),
-            DocumentKey::Roster(page)
-            | DocumentKey::Needs(page)
-            | DocumentKey::Seats(page)
-            | DocumentKey::Choices(page) => self.pages.get(&page),
             _ => {
                 let of_sitting = key.sitting().and_then(|id| self.sittings.get(&id));
                 of_sitting.or_else(|| self.papers.get(&key.paper()?))
@@ -147,38 +143,13 @@ impl State {
 
     /// Builds one document of [`Self::feed_index_for`].
     pub fn document_for(&self, audience: Audience, key: DocumentKey) -> Option<Document> {
-        let Some(RetirementRow { past, .. }) = self.retirement(audience) else {
-            return self.document(audience.site, key);
-        };
-        // Avoid loading a page whose people are all retired, because a connecting node requests the pages of all years.
-        let is_empty = |page| {
-            let people = self
-                .retired
-                .roster
-                .page_index
-                .get(&(audience.site.district, Offset(page)));
-            people.is_some_and(|people| people.is_subset(&past.people))
-        };
-        let mut document = match key {
-            DocumentKey::Retired => Document::Retired(past.listed.clone()),
-            DocumentKey::Entrants(exam, page) if past.exams.contains(&exam) => {
-                Document::Entrants(EntrantsPage::new(exam, page, Vec::new()))
+        match (self.retirement(audience).map(|row| &row.past), key) {
+            (Some(past), DocumentKey::Retired) => Some(Document::Retired(past.listed.clone())),
+            (Some(past), DocumentKey::Entrants(exam, page)) if past.exams.contains(&exam) => {
+                Some(Document::Entrants(EntrantsPage::new(exam, page, Vec::new())))
             }
-            DocumentKey::Roster(page) if is_empty(page) => Document::Roster(RosterPage {
-                page,
-                candidates: Vec::new(),
-            }),
-            _ => self.document(audience.site, key)?,
-        };
-        let stays = |id: CandidateId| !past.people.contains(id.0);
-        match &mut document {
-            Document::Roster(page) => page.candidates.retain(|one| stays(one.id)),
-            Document::Needs(page) => page.candidates.retain(|(id, _)| stays(*id)),
-            Document::Seats(page) => page.candidates.retain(|(id, _)| stays(*id)),
-            Document::Choices(page) => page.candidates.retain(|(id, _)| stays(*id)),
-            _ => {}
+            _ => self.document(audience.site, key),
         }
-        Some(document)
     }
 
     /// Whether [`RetirementCommand::Review`] would change anything in the district.

@@ -3,7 +3,7 @@
 use ::exams::{Patch, Venue, VenueHall};
 use protocol::{
     exam::{ExamId, batch_of},
-    feed::{Document, DocumentKey},
+    feed::{Document, DocumentKey, HeldDocument},
     gate::VersionRange,
     ids::Revision,
 };
@@ -190,7 +190,7 @@ fn a_gate_has_each_candidates_extra_time_of_that_exam_as_it_is_now() {
 }
 
 #[test]
-fn nodes_get_no_personal_details_and_no_exams_people_in_the_roster() {
+fn nodes_get_no_personal_details() {
     let mut world = world();
     let secret = || Some("SECRET".to_owned());
     let patch = Patch {
@@ -205,22 +205,20 @@ fn nodes_get_no_personal_details_and_no_exams_people_in_the_roster() {
     let bytes = protocol::codec::encode_large(&feed).unwrap();
     let text = String::from_utf8_lossy(&bytes);
     assert!(text.contains("Asha") && !text.contains("SECRET") && !text.contains("1980"));
-    let Some(Document::Roster(roster)) = world.state.document(PUNE, DocumentKey::Roster(0)) else {
-        panic!("Pune has a roster")
-    };
-    assert_eq!(roster.candidates, [candidate(3, PUNE)]);
+    assert!(!text.contains("Candidate 3"), "the roster stays at the centre");
+    assert_eq!(world.state.candidate(CandidateId(881)), None);
 }
 
 #[test]
 fn a_new_access_code_holds_in_every_list_and_reaches_every_district() {
     let mut world = world();
     world.apply(register("one", &[(1, in_district(PUNE))]));
+    world.apply(register("two", &[(1, in_district(MUMBAI))]));
     let codes = |world: &World, after| {
         let all = [MUMBAI, PUNE]
             .into_iter()
             .flat_map(|district| world.state.feed(district, after, 100));
         all.filter_map(|entry| match entry.document {
-            Document::Roster(page) => Some(page.candidates[0].code_hash),
             Document::Entrants(page) => Some(page.entrants[0].candidate.code_hash),
             _ => None,
         })
@@ -237,6 +235,10 @@ fn a_new_access_code_holds_in_every_list_and_reaches_every_district() {
     let before = world.state.revision();
     world.apply(register("one", &[(1, Patch::default())]));
     assert_eq!(codes(&world, before), [Hash::ZERO; 2]);
+    assert_eq!(
+        world.state.candidate(CandidateId(1)).unwrap().code_hash,
+        Hash::ZERO
+    );
 }
 
 #[test]
@@ -274,6 +276,55 @@ fn an_exams_new_code_replaces_that_of_the_roster_also_after_a_removal_there() {
         world.apply(exam(ExamCommand::Register(ExamId::of("two"), entry(None))));
         assert_eq!(world.state.code_hash(id), Some(code_hash));
     }
+}
+
+#[test]
+fn pages_are_settled_only_before_an_old_sitting_that_the_node_shares() {
+    let mut world = world();
+    world.apply(register("one", &[(881, in_district(PUNE))]));
+    world.apply(plan("one", 0));
+    world.apply(register("two", &[(882, in_district(PUNE))]));
+    let (page, closed) = (DocumentKey::Entrants(ExamId::of("one"), 0), 150 * MINUTE);
+    let feed = world.state.feed(PUNE, Revision(0), 100);
+    let held: BTreeMap<_, _> = feed
+        .iter()
+        .map(HeldDocument::of)
+        .map(|one| (one.key, one))
+        .collect();
+    let settled = |held: &_, before| Vec::from_iter(world.state.settled_pages(PUNE, held, Instant(before)));
+    assert_eq!(settled(&held, closed + 1), [page]);
+    assert_eq!(settled(&held, closed), []);
+    let (mut other_history, mut older) = (held.clone(), held);
+    other_history
+        .get_mut(&DocumentKey::Sitting(SittingId(2)))
+        .unwrap()
+        .hash = [0; 8];
+    older.get_mut(&page).unwrap().revision = Revision(1);
+    assert_eq!(
+        [settled(&other_history, closed + 1), settled(&older, closed + 1)],
+        [[], []]
+    );
+}
+
+#[test]
+fn registrations_come_in_pages_and_a_change_sends_only_its_page() {
+    let mut world = world();
+    let full = protocol::exam::ENTRANTS_PAGE_MAX as u32;
+    for ids in [1000..1000 + full, 5000..5002] {
+        world.apply(register(
+            "one",
+            &Vec::from_iter(ids.map(|id| (id, in_district(PUNE)))),
+        ));
+    }
+    let before = world.state.revision();
+    let renamed = Patch {
+        name: Some("Usha".into()),
+        ..Patch::default()
+    };
+    world.apply(register("one", &[(5001, renamed), (1000, in_district(PUNE))]));
+    let sent = world.state.feed(PUNE, before, 100);
+    let keys = sent.iter().map(|entry| entry.document.key());
+    assert!(keys.eq([DocumentKey::Entrants(ExamId::of("one"), 1)]));
 }
 
 #[test]

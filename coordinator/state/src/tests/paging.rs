@@ -169,35 +169,6 @@ fn a_sitting_loads_its_own_candidates_and_not_those_of_other_years() {
 }
 
 #[test]
-fn pages_are_settled_only_before_an_old_sitting_that_the_node_shares() {
-    use protocol::{
-        feed::{DocumentKey, HeldDocument},
-        ids::Revision,
-    };
-
-    let mut world = World::ready();
-    world.apply(import(10..510, PUNE, "old"));
-    world.apply(plan("old", 0));
-    world.apply(import(600..700, PUNE, "new"));
-    let feed = world.state.feed(PUNE, Revision(0), 100);
-    let held: BTreeMap<_, _> = feed
-        .iter()
-        .map(HeldDocument::of)
-        .map(|one| (one.key, one))
-        .collect();
-    let settled = |held: &_, before| Vec::from_iter(world.state.settled_pages(PUNE, held, Instant(before)));
-    assert_eq!(settled(&held, 0), [DocumentKey::Roster(0)]);
-    assert_eq!(settled(&held, -5), []);
-    let (mut other_history, mut older) = (held.clone(), held);
-    other_history
-        .get_mut(&DocumentKey::Sitting(SittingId(2)))
-        .unwrap()
-        .hash = [0; 8];
-    older.get_mut(&DocumentKey::Roster(0)).unwrap().revision = Revision(1);
-    assert_eq!([settled(&other_history, 0), settled(&older, 0)], [[], []]);
-}
-
-#[test]
 fn more_than_400_000_candidates_wait_for_the_upgrade() {
     let mut state = World::ready().state;
     let mut apply = |command| {

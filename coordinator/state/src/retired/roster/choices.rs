@@ -2,11 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use protocol::{
-    choices::{Choices, ChoicesPage},
-    ids::{CandidateId, DistrictId},
-    limits::ROSTER_PAGE_MAX,
-};
+use protocol::{choices::Choices, ids::CandidateId, limits::ROSTER_PAGE_MAX};
 
 use super::{PageKind, Roster};
 use crate::{
@@ -45,10 +41,5 @@ impl Roster {
         }
         self.send_pages(registry, PageKind::Choices, touched, changes);
         Ok(Outcome::Done)
-    }
-
-    pub(crate) fn choices_page(&self, district: DistrictId, page: u32) -> ChoicesPage {
-        let candidates = self.values_on_page(district, page, |id| self.choices.get(&id).cloned());
-        ChoicesPage { page, candidates }
     }
 }

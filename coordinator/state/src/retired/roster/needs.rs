@@ -1,14 +1,8 @@
-//! Candidates' accessibility needs. A district receives those of its own candidates only, in pages that match its
-//! roster pages.
+//! Candidates' accessibility needs.
 
 use std::collections::BTreeSet;
 
-use protocol::{
-    feed::NeedsPage,
-    ids::{CandidateId, DistrictId},
-    limits::ROSTER_PAGE_MAX,
-    needs::Needs,
-};
+use protocol::{ids::CandidateId, limits::ROSTER_PAGE_MAX, needs::Needs};
 
 use super::{PageKind, Roster};
 use crate::{
@@ -44,10 +38,5 @@ impl Roster {
         }
         self.send_pages(registry, PageKind::Needs, touched, changes);
         Ok(Outcome::Done)
-    }
-
-    pub(crate) fn needs_page(&self, district: DistrictId, page: u32) -> NeedsPage {
-        let candidates = self.values_on_page(district, page, |id| self.needs.get(&id).cloned());
-        NeedsPage { page, candidates }
     }
 }

@@ -1,10 +1,9 @@
-//! Candidates' halls and seats. A seat belongs to one district, which receives its seats in pages that match its roster
-//! pages.
+//! Candidates' halls and seats. A seat belongs to one district.
 
 use std::collections::BTreeSet;
 
 use protocol::{
-    hall::{Seat, SeatsPage},
+    hall::Seat,
     ids::{CandidateId, DistrictId},
     limits::ROSTER_PAGE_MAX,
 };
@@ -66,10 +65,5 @@ impl Roster {
                 self.seats.remove(changes, &(id, district));
             }
         }
-    }
-
-    pub(crate) fn seats_page(&self, district: DistrictId, page: u32) -> SeatsPage {
-        let candidates = self.values_on_page(district, page, |id| self.seats.get(&(id, district)).cloned());
-        SeatsPage { page, candidates }
     }
 }

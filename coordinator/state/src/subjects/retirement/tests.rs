@@ -17,15 +17,12 @@ fn review(world: &mut World, at: Instant) {
     world.state.apply(&Stamped { at, by, command }).outcome.unwrap();
 }
 
-/// The keys of the documents after a revision, and the people in them.
+/// The keys of the documents after a revision, and the roster's people who are stored as retired.
 fn news(world: &World, audience: impl Into<Audience>, after: Revision) -> (BTreeSet<DocumentKey>, Vec<u32>) {
     let entries = world.state.feed(audience, after, 1000);
-    let people = entries.iter().flat_map(|entry| match &entry.document {
-        Document::Roster(page) => page.candidates.as_slice(),
-        _ => &[],
-    });
+    let row = world.state.retirement(MUMBAI.into()).unwrap();
     let keys = entries.iter().map(|entry| entry.document.key());
-    (keys.collect(), people.map(|one| one.id.0).collect())
+    (keys.collect(), row.past.people.iter().collect())
 }
 
 fn retired_world() -> World {
@@ -42,8 +39,8 @@ fn retired_world() -> World {
 fn a_past_sitting_leaves_with_its_paper_and_people() {
     let world = retired_world();
     let just_before = Revision(world.state.revision().0 - 1);
-    let changed = [DocumentKey::Roster(0), DocumentKey::Retired];
-    assert_eq!(news(&world, MUMBAI, just_before), (changed.into(), vec![]));
+    let changed = [DocumentKey::Retired];
+    assert_eq!(news(&world, MUMBAI, just_before), (changed.into(), vec![1, 2]));
     let past = BTreeSet::from([DocumentKey::Sitting(SITTING), DocumentKey::Paper(PAPER)]);
     assert!(news(&world, MUMBAI, Revision(0)).0.is_disjoint(&past));
 }
@@ -59,7 +56,7 @@ fn a_new_sitting_brings_back_its_batch_and_its_paper_and_newcomers_never_left() 
         candidates: vec![newcomer],
     });
     review(&mut world, LATE);
-    assert_eq!(news(&world, MUMBAI, Revision(0)).1, [7]);
+    assert_eq!(news(&world, MUMBAI, Revision(0)).1, [1, 2]);
 
     world.apply(Command::CreateSitting(NewSitting {
         opens: LATE,
@@ -70,12 +67,8 @@ fn a_new_sitting_brings_back_its_batch_and_its_paper_and_newcomers_never_left() 
     let before = world.state.revision();
     review(&mut world, LATE);
     assert!(!world.state.lacks_retired(MUMBAI, LATE));
-    let back = [
-        DocumentKey::Roster(0),
-        DocumentKey::Paper(PAPER),
-        DocumentKey::Retired,
-    ];
-    assert_eq!(news(&world, MUMBAI, before), (back.into(), vec![1, 2, 7]));
+    let back = [DocumentKey::Paper(PAPER), DocumentKey::Retired];
+    assert_eq!(news(&world, MUMBAI, before), (back.into(), vec![]));
     assert!(
         !news(&world, MUMBAI, Revision(0))
             .0

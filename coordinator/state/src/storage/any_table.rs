@@ -2,11 +2,9 @@
 
 use std::iter;
 
-use serde::{Serialize, de::DeserializeOwned};
-
 use crate::storage::{
     paged_table::{Evict, PagedTable, StoredRow},
-    row::RowKey,
+    row::{RowKey, RowValue},
     table::{RestoreError, Table},
 };
 
@@ -77,7 +75,7 @@ impl<T: AnyTable> Tables for T {
     }
 }
 
-impl<K: RowKey + Sync, V: Serialize + DeserializeOwned + Sync> AnyTable for Table<K, V> {
+impl<K: RowKey + Sync, V: RowValue + Sync> AnyTable for Table<K, V> {
     fn tag(&self) -> u8 {
         self.tag
     }
@@ -94,7 +92,7 @@ impl<K: RowKey + Sync, V: Serialize + DeserializeOwned + Sync> AnyTable for Tabl
 impl<K, V> AnyTable for PagedTable<K, V>
 where
     K: RowKey + Send + Sync + 'static,
-    V: Serialize + DeserializeOwned + Send + Sync + 'static,
+    V: RowValue + Send + Sync + 'static,
 {
     fn tag(&self) -> u8 {
         self.tag

@@ -15,12 +15,12 @@ use std::{
     },
 };
 
-use serde::{Deserialize, Serialize, de::DeserializeOwned};
+use serde::{Deserialize, Serialize};
 
 use crate::{
     model::effects::Changes,
     storage::{
-        row::{RowKey, key_bytes, read_value, value_bytes},
+        row::{RowKey, RowValue, key_bytes, read_value, value_bytes},
         table::{RestoreError, decode_row},
     },
 };
@@ -113,7 +113,7 @@ pub(crate) trait Evict {
     fn load_bounds(&mut self, bounds: PageBounds) -> Result<(), RestoreError>;
 }
 
-impl<K: RowKey, V: Serialize + DeserializeOwned> PagedTable<K, V> {
+impl<K: RowKey, V: RowValue> PagedTable<K, V> {
     pub(crate) fn new(tag: impl Into<u8>) -> Self {
         Self::with_paging(tag, Paging::SMALL_ROWS)
     }
@@ -349,9 +349,7 @@ impl<K: RowKey, V: Serialize + DeserializeOwned> PagedTable<K, V> {
     }
 }
 
-impl<K: RowKey + Send + 'static, V: Serialize + DeserializeOwned + Send + 'static> Evict
-    for PagedTable<K, V>
-{
+impl<K: RowKey + Send + 'static, V: RowValue + Send + 'static> Evict for PagedTable<K, V> {
     fn attach(&mut self, source: Arc<dyn RowSource>) {
         self.source = Some(source);
     }
@@ -415,7 +413,7 @@ impl<K: RowKey + Send + 'static, V: Serialize + DeserializeOwned + Send + 'stati
 }
 
 /// The clone keeps all pages in memory, because the source receives only the original's changes.
-impl<K: RowKey, V: Serialize + DeserializeOwned + Clone> Clone for PagedTable<K, V> {
+impl<K: RowKey, V: RowValue + Clone> Clone for PagedTable<K, V> {
     fn clone(&self) -> Self {
         let mut copy = Self {
             len: self.len,
@@ -429,13 +427,13 @@ impl<K: RowKey, V: Serialize + DeserializeOwned + Clone> Clone for PagedTable<K,
     }
 }
 
-impl<K: RowKey, V: Serialize + DeserializeOwned + PartialEq> PartialEq for PagedTable<K, V> {
+impl<K: RowKey, V: RowValue + PartialEq> PartialEq for PagedTable<K, V> {
     fn eq(&self, other: &Self) -> bool {
         self.range(..).eq(other.range(..))
     }
 }
 
-impl<K: RowKey, V: Serialize + DeserializeOwned + Eq> Eq for PagedTable<K, V> {}
+impl<K: RowKey, V: RowValue + Eq> Eq for PagedTable<K, V> {}
 
 impl<K, V> Page<K, V> {
     fn evict(&mut self) -> Option<Rows<K, V>> {

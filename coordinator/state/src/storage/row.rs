@@ -2,7 +2,7 @@
 //! the typed ones. All keys of a table have the same width. A value is a version byte followed by bincode.
 
 use protocol::{
-    codec,
+    codec::{self, CodecError},
     exam::ExamId,
     hash::Hash,
     ids::{
@@ -16,8 +16,29 @@ use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
 use crate::model::script::ScriptId;
 
-/// The format version, which is the first byte of every row's value.
-const VERSION: u8 = 1;
+/// The version of every row that has never gained a field.
+pub(crate) const FIRST_VERSION: u8 = 1;
+
+/// A row's value. Every type that serde can encode is one, with [`FIRST_VERSION`] as its only version.
+///
+/// To gain a field, a type gives up serde's traits and implements this trait instead (decision 22). The tests below have
+/// an example.
+pub(crate) trait RowValue: Sized {
+    /// Encodes the value by [`encode_version`], in the oldest version that can hold it. A row that was read must be
+    /// written as the same bytes, because snapshots and backups are compared by checksums.
+    fn encode(&self) -> Vec<u8>;
+    /// Decodes the bytes after the version byte. Returns `None` for an unknown version.
+    fn decode(version: u8, fields: &[u8]) -> Option<Result<Self, CodecError>>;
+}
+
+impl<V: Serialize + DeserializeOwned> RowValue for V {
+    fn encode(&self) -> Vec<u8> {
+        encode_version(FIRST_VERSION, self)
+    }
+    fn decode(version: u8, fields: &[u8]) -> Option<Result<Self, CodecError>> {
+        (version == FIRST_VERSION).then(|| codec::decode_large(fields))
+    }
+}
 
 /// A key of fixed width.
 pub(crate) trait RowKey: Ord + Clone + Sized {
@@ -163,26 +184,31 @@ pub(crate) fn key_bytes<K: RowKey>(tag: u8, key: &K) -> Vec<u8> {
 }
 
 /// Encodes a row's value, including the version byte.
-pub(crate) fn value_bytes<V: Serialize>(value: &V) -> Vec<u8> {
-    let encoded = codec::encode_large(value).expect("every row is bounded far below the codec's limit");
+pub(crate) fn value_bytes<V: RowValue>(value: &V) -> Vec<u8> {
+    value.encode()
+}
+
+/// Encodes a version byte, followed by the fields that a row has in that version.
+pub(crate) fn encode_version(version: u8, fields: &impl Serialize) -> Vec<u8> {
+    let encoded = codec::encode_large(fields).expect("every row is bounded far below the codec's limit");
     let mut bytes = Vec::with_capacity(1 + encoded.len());
-    bytes.push(VERSION);
+    bytes.push(version);
     bytes.extend_from_slice(&encoded);
     bytes
 }
 
 /// Decodes a row's value. The error is a description for people to read.
-pub(crate) fn read_value<V: DeserializeOwned>(bytes: &[u8]) -> Result<V, String> {
-    match bytes.split_first() {
-        Some((&VERSION, encoded)) => codec::decode_large(encoded).map_err(|error| error.to_string()),
-        Some((version, _)) => Err(format!("its format version {version} is not known here")),
-        None => Err("it is empty".into()),
-    }
+pub(crate) fn read_value<V: RowValue>(bytes: &[u8]) -> Result<V, String> {
+    let (&version, fields) = bytes.split_first().ok_or("it is empty")?;
+    let known = V::decode(version, fields)
+        .ok_or_else(|| format!("its format version {version} is not known here"))?;
+    known.map_err(|error| error.to_string())
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::storage::{any_table::AnyTable, paged_table::PagedTable, table::Table};
 
     fn reads_back<K: RowKey + std::fmt::Debug>(key: &K) {
         let bytes = key_bytes(7, key);
@@ -210,6 +236,51 @@ mod tests {
             version: PaperVersion(256),
         });
         assert!(key_bytes(1, &Number(255)) < key_bytes(1, &Number(256)));
+    }
+
+    /// A row that had only `seats` in version 1.
+    #[derive(Debug, Clone, PartialEq)]
+    struct Hall {
+        seats: u8,
+        floor: Option<u8>,
+    }
+
+    impl RowValue for Hall {
+        fn encode(&self) -> Vec<u8> {
+            match self.floor {
+                None => encode_version(1, &self.seats),
+                Some(floor) => encode_version(2, &(self.seats, floor)),
+            }
+        }
+
+        fn decode(version: u8, fields: &[u8]) -> Option<Result<Self, CodecError>> {
+            let decoded = match version {
+                1 => codec::decode_large(fields).map(|seats| (seats, None)),
+                2 => codec::decode_large(fields).map(|(seats, floor)| (seats, Some(floor))),
+                _ => return None,
+            };
+            Some(decoded.map(|(seats, floor)| Self { seats, floor }))
+        }
+    }
+
+    #[test]
+    fn a_row_gains_a_field_and_its_old_form_keeps_its_bytes() {
+        let stored = [
+            (vec![7, 0, 0, 0, 1], vec![1, 30]),
+            (vec![7, 0, 0, 0, 2], vec![2, 30, 4]),
+        ];
+        let (mut whole, mut paged) = (Table::<Offset, Hall>::new(7), PagedTable::<Offset, Hall>::new(7));
+        for table in [&mut whole as &mut dyn AnyTable, &mut paged] {
+            for (key, value) in &stored {
+                table.load(&key[1..], value).unwrap();
+            }
+            assert_eq!(Vec::from_iter(table.rows()), stored);
+        }
+        assert_eq!(
+            Vec::from_iter(whole.values().map(|hall| hall.floor)),
+            [None, Some(4)]
+        );
+        assert!(read_value::<Hall>(&[3, 30]).unwrap_err().contains("version 3"));
     }
 
     #[test]

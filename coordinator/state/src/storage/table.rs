@@ -6,11 +6,9 @@ use std::{
     ops::RangeBounds,
 };
 
-use serde::{Serialize, de::DeserializeOwned};
-
 use crate::{
     model::effects::Changes,
-    storage::row::{RowKey, key_bytes, read_value, value_bytes},
+    storage::row::{RowKey, RowValue, key_bytes, read_value, value_bytes},
 };
 
 /// The first byte of a row's key, for the tables outside the `subjects` modules. Numbers are never reused. `restore.rs`
@@ -119,7 +117,7 @@ pub enum RestoreError {
 }
 
 /// Decodes a stored row of the table with the tag `table`. `key` excludes the tag.
-pub(crate) fn decode_row<K: RowKey, V: DeserializeOwned>(
+pub(crate) fn decode_row<K: RowKey, V: RowValue>(
     table: u8,
     key: &[u8],
     value: &[u8],
@@ -138,7 +136,7 @@ pub(crate) struct Table<K, V> {
     map: BTreeMap<K, V>,
 }
 
-impl<K: RowKey, V: Serialize + DeserializeOwned> Table<K, V> {
+impl<K: RowKey, V: RowValue> Table<K, V> {
     pub(crate) fn new(tag: impl Into<u8>) -> Self {
         Self {
             tag: tag.into(),

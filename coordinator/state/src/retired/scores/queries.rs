@@ -11,7 +11,7 @@ use super::{ScoreSet, ScoreSetKey};
 use crate::{
     model::command::{ScoreInputs, ScoreRecord, ScoreRow},
     state::State,
-    storage::row::{RowKey as _, value_bytes},
+    storage::row::{FIRST_VERSION, RowKey as _, encode_version},
 };
 
 impl State {
@@ -68,7 +68,7 @@ impl State {
                 .and_then(|one| self.sheets_root(one.exam()?))
                 .unwrap_or_else(|| Hash::blake3(&logs)),
             marks: self.marks.entries(sitting),
-            tolerances: Hash::blake3(&value_bytes(&tolerances)),
+            tolerances: Hash::blake3(&encode_version(FIRST_VERSION, &tolerances)),
             decisions: self.decisions.count(sitting),
         }
     }

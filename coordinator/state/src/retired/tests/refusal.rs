@@ -18,33 +18,35 @@ use crate::{
 };
 
 /// The names of the golden commands that are refused whatever the state holds. The golden plans are all by batch.
-const RETIRED: &str = "AddOfficer AppointOfficer CorrectNames CreateSitting Deal DealShares DismissOfficer Enrol \
-    EnrolPastWithdrawn ImportCandidates MoveLater Order PlanPastWithdrawn PlanSitting PlanWithReserve \
-    RecordScoreInputs RecordScores RemoveCandidate RemoveOfficer RestoreCandidate SetChoices SetNeeds SetSeats";
+const RETIRED: &str = "CorrectNames CreateSitting Enrol EnrolPastWithdrawn ImportCandidates MoveLater \
+    PlanPastWithdrawn PlanSitting PlanWithReserve RecordScoreInputs RecordScores RemoveCandidate \
+    RestoreCandidate SetChoices SetNeeds SetSeats Act.AddOfficer Act.AppointOfficer Act.Deal Act.DealShares \
+    Act.DismissOfficer Act.RemoveOfficer Results.Order";
 
 /// The further golden commands that are refused if their sitting or paper is by batch.
-const BY_BATCH: &str = "AssignMarks ChangeSitting.MoreTime ChangeSitting.Move ChangeSitting.Notice \
-    ChangeSitting.Paper ChangeSitting.StartLate CorrectKey Countersigned Deal DecideReview Fetch Release Reopen \
-    Replan Resit Schedule SetTolerance WithdrawMarks";
+const BY_BATCH: &str = "AssignMarks CorrectKey DecideReview Release Reopen SetTolerance WithdrawMarks \
+    Act.CorrectKey Act.Release Act.Resit Act.Schedule Change.MoreTime Change.Move Change.Notice Change.Paper \
+    Change.StartLate Countersigned.Command Plans.Replan Shares.Deal Shares.Fetch";
 
-/// Returns the name of the innermost variant that says what a command does.
+/// Returns the name of a command's variant, or that of the act, change or subject's command inside it.
 fn name(command: &Command) -> String {
     let first = |value: serde_json::Value| match value {
         serde_json::Value::Object(map) => map.into_iter().next().unwrap(),
         unit => (unit.as_str().unwrap().to_owned(), unit),
     };
-    let value = serde_json::to_value(command).unwrap();
-    let (name, mut inner) = match first(value) {
-        (name, mut fields) if name == "Decide" => first(fields["act"].take()),
-        other => other,
-    };
-    match name.as_str() {
-        "ChangeSitting" => format!("{name}.{}", first(inner["change"].take()).0),
-        "Subject" => match first(inner) {
-            (name, _) if name == "Countersigned" => name,
-            (_, command) => first(command).0,
+    let (outer, mut inner) = first(serde_json::to_value(command).unwrap());
+    match outer.as_str() {
+        "Decide" => match first(inner["act"].take()) {
+            (act, mut fields) if act == "ChangeSitting" => {
+                format!("Change.{}", first(fields["change"].take()).0)
+            }
+            (act, _) => format!("Act.{act}"),
         },
-        _ => name,
+        "Subject" => {
+            let (subject, command) = first(inner);
+            format!("{subject}.{}", first(command).0)
+        }
+        _ => outer,
     }
 }
 
@@ -108,7 +110,7 @@ fn exactly_these_golden_commands_are_refused_wrapped_or_not() {
 #[test]
 fn a_sitting_is_planned_only_in_an_exam() {
     let mut plans = golden_commands();
-    plans.retain(|command| name(command).starts_with("Plan"));
+    plans.retain(|command| command.plan().is_some() && !matches!(command, Command::CreateSitting(_)));
     assert_eq!(plans.len(), 3);
     for mut plan in plans {
         if let Command::PlanSitting { sitting, .. }

@@ -3,16 +3,22 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
+use bytes::Bytes;
+use exams::Patch;
 use protocol::{
+    exam::ExamId,
     frame::Frame,
+    gate::VersionRange,
     hash::Hash,
     ids::{CandidateId, DistrictId, LogId, Sequence},
-    roster::Candidate,
     time::Instant,
     watermark::Watermark,
     wire::centre::{Down, Refusal, Up},
 };
-use state::{Command, Effects, NewNewcomer, Outcome, Stamped, State};
+use state::{
+    Command, Effects, LEVEL, NewNewcomer, NewSitting, Outcome, Stamped, State, SubjectCommand,
+    exam::{Entry, ExamCommand, ExamSettings},
+};
 
 use super::{
     event::{Event, Party, Upward},
@@ -310,7 +316,7 @@ fn stamped(now_ms: u64, command: Command) -> Stamped {
     }
 }
 
-/// The entries with which the world begins: a cluster, a district with two nodes, the candidates.
+/// The entries with which the world begins: a cluster, a district with two nodes, and the exam.
 pub fn founding() -> RaftLog {
     let mut commands = vec![
         Command::InitCluster {
@@ -321,6 +327,7 @@ pub fn founding() -> RaftLog {
             code_key: Hash::ZERO,
             ops_token_hash: Hash::ZERO,
         },
+        Command::FinishUpgrade { level: LEVEL },
         Command::AddDistrict {
             name: "Mumbai".to_owned(),
         },
@@ -333,23 +340,68 @@ pub fn founding() -> RaftLog {
         secret_hash: Hash::blake3(&[number]),
         expires: Instant(i64::MAX),
     }));
-    commands.push(Command::ImportCandidates {
-        candidates: (1..=exam::CANDIDATES as u32).map(candidate).collect(),
-    });
+    commands.extend(registration());
+    commands.extend(plan());
     commands
         .into_iter()
         .map(|command| Arc::new(stamped(0, command)))
         .collect()
 }
 
-fn candidate(id: u32) -> Candidate {
-    Candidate {
+fn registration() -> [Command; 2] {
+    let settings = ExamSettings {
+        title: "Simulation".to_owned(),
+        board: "Board".to_owned(),
+        report_before_minutes: 60,
+    };
+    let entry = |id| Entry {
         id: CandidateId(id),
-        district: DistrictId(1),
-        name: format!("Candidate {id}"),
-        roll: String::new(),
-        batch: String::new(),
-        extra_permille: 0,
-        code_hash: Hash::ZERO,
-    }
+        code_hash: Some(Hash::ZERO),
+        patch: Patch {
+            name: Some(format!("Candidate {id}")),
+            preferences: Some(vec![DistrictId(1)]),
+            ..Patch::default()
+        },
+    };
+    let entries = (1..=exam::CANDIDATES as u32).map(entry).collect();
+    [
+        ExamCommand::Create(exam::NAME.to_owned(), settings),
+        ExamCommand::Register(ExamId::of(exam::NAME), entries),
+    ]
+    .map(|command| Command::Subject(SubjectCommand::Exam(command)))
+}
+
+fn plan() -> [Command; 3] {
+    let (sealed, sitting) = (Bytes::from_static(b"sealed"), exam::sitting());
+    let (hash, total) = (Hash::blake3(&sealed), sealed.len() as u32);
+    [
+        Command::PutBlob {
+            hash,
+            offset: 0,
+            total,
+            bytes: sealed,
+        },
+        Command::PublishPaper {
+            paper: None,
+            title: "Paper".to_owned(),
+            blob: hash,
+            bytes: total,
+            outline: exam::outline().clone(),
+            wrapped_key: vec![7; 60],
+            wrapped_answer_key: vec![8; 60],
+        },
+        Command::PlanSitting {
+            sitting: NewSitting {
+                title: sitting.title,
+                paper: sitting.paper,
+                opens: sitting.opens,
+                closes: sitting.closes,
+                duration_ms: sitting.duration_ms,
+                districts: sitting.districts,
+                batch: sitting.batch,
+                order_secret: sitting.order_secret,
+            },
+            versions: VersionRange::default(),
+        },
+    ]
 }

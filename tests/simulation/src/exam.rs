@@ -4,6 +4,7 @@ use std::sync::LazyLock;
 
 use protocol::{
     amendment::BoardTime,
+    exam::batch_of,
     hash::Hash,
     ids::{AttemptKey, CandidateId, DistrictId, GrantId, ItemNo, PaperId, PaperRef, PaperVersion, SittingId},
     outline::{ItemOutline, Outline, ResponseKind},
@@ -11,6 +12,8 @@ use protocol::{
     time::Instant,
 };
 
+/// The name of the exam.
+pub const NAME: &str = "simulation";
 /// Candidates in the world.
 pub const CANDIDATES: usize = 50;
 /// Items on the paper.
@@ -79,13 +82,13 @@ pub fn amended(board: BoardTime) -> Sitting {
 pub fn sitting() -> Sitting {
     Sitting {
         id: SittingId(1),
-        title: String::new(),
+        title: "Morning".to_owned(),
         paper: PAPER,
         opens: Instant(ORIGIN_MS - 9_000_000),
         closes: Instant(ORIGIN_MS + 20_000),
         duration_ms: 40_000,
         districts: vec![DistrictId(1)],
-        batch: String::new(),
+        batch: batch_of(NAME),
         order_secret: Hash::ZERO,
     }
 }

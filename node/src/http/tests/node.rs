@@ -10,7 +10,7 @@ use std::{
 use daemon::{CancellationToken, ManualClock, Metrics, Tasks};
 use ed25519_dalek::SigningKey;
 use protocol::{
-    exam::{EditionNotice, EntrantsPage, ExamId, SignedEdition, batch_of},
+    exam::{EditionNotice, Entrant, EntrantsPage, ExamId, SignedEdition, batch_of},
     feed::{Directory, District, Document, FeedEntry, NodeEntry, PaperNotice, Release},
     frame::Frame,
     hash::Hash,
@@ -208,11 +208,15 @@ impl Node {
     }
 
     /// The centre sends a further exam with the candidates of sitting 1. Its only sitting has the number `id`, and the
-    /// same paper and times.
+    /// same paper, times and seats.
     pub(super) fn add_exam(&self, id: u32) {
         let (catalogue, name) = (self.feed.catalogue(), format!("exam-{id}"));
         let first = &catalogue.sittings[&SittingId(1)];
-        let entrants = catalogue.admitted(first).cloned().map(entrant).collect();
+        let again = |one: &Candidate| Entrant {
+            sitting: None,
+            ..catalogue.entrant(ExamId::of(EXAM), one.id).unwrap().clone()
+        };
+        let entrants = catalogue.admitted(first).map(again).collect();
         self.receive(Document::Entrants(EntrantsPage::new(
             ExamId::of(&name),
             0,

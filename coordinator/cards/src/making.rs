@@ -13,7 +13,7 @@ use std::{
     thread,
 };
 
-use card_format::{AdmitCard, CardReader, Filing, Heading, JobError};
+use card_format::{AdmitCard, CardReader, Filing, Heading, StreamError};
 use serde::Serialize;
 
 use crate::{
@@ -49,7 +49,7 @@ pub struct Made {
 pub enum MakingError {
     /// The input is not a valid stream of cards, or is truncated.
     #[error(transparent)]
-    Stream(#[from] JobError),
+    Stream(#[from] StreamError),
     #[error(transparent)]
     Press(#[from] PressError),
     #[error(transparent)]

@@ -1,4 +1,4 @@
-//! The program as it is run: a job in, files out, read back by other programs (poppler's and zbar's) where they are there.
+//! The program as it is run: cards in, files out, read back by other programs (poppler's and zbar's) where they are there.
 
 use std::{
     fs,
@@ -7,7 +7,7 @@ use std::{
     process::{Command, Output, Stdio},
 };
 
-use card_format::{AdmitCard, Card, CardContact, CardWriter, Filing, Heading, Job, Language, Sheet};
+use card_format::{AdmitCard, CardContact, CardExam, CardTimes, CardWriter, Filing, Heading, Language};
 
 const NAMES: [&str; 5] = [
     "ज्ञानेश्वरी कुलकर्णी",
@@ -21,52 +21,46 @@ const NAMES: [&str; 5] = [
 const RIGHT_EDGE: f64 = 595.3 - 51.0;
 const LOWER_EDGE: f64 = 841.9 - 40.0;
 
-fn job(language: Language) -> Job {
-    let cards = (270_001..).zip(NAMES).map(|(number, name)| Card {
-        number,
-        name: name.into(),
-        roll: "R-7".into(),
-        batch: "morning".into(),
-        slot: String::new(),
-        district: "Pune".into(),
-        centre: "जिल्हा परिषद शाळा, आंबेगाव".into(),
-        seat: "B-7".into(),
-        minutes: 80,
-        access_code: "ABCD-EFGH-JKLM-NPQR".into(),
-        address: format!("https://192.0.2.17:8443/#c={number}"),
-    });
-    Job {
-        sheet: Sheet {
-            title: "शिक्षक अभियोग्यता चाचणी".into(),
-            language,
-            opens_ms: 1_801_366_200_000,
-            closes_ms: 1_801_373_400_000,
-            instructions: Vec::new(),
-        },
-        cards: cards.collect(),
-    }
+fn cards() -> Vec<AdmitCard> {
+    let card = |(number, name): (u32, &str)| {
+        let (mut card, mut exam, mut times) =
+            (AdmitCard::default(), CardExam::default(), CardTimes::default());
+        (times.opens_ms, times.ends_ms, times.duration_ms) =
+            (1_801_366_200_000, 1_801_373_400_000, 4_800_000);
+        (exam.title, exam.times) = ("शिक्षक अभियोग्यता चाचणी".into(), Some(times));
+        (exam.roll, exam.district, exam.seat) = ("R-7".into(), "Pune".into(), "B-7".into());
+        exam.venue = "जिल्हा परिषद शाळा, आंबेगाव".into();
+        exam.sign_in_url = format!("https://192.0.2.17:8443/#c={number}");
+        (card.number, card.name, card.exams) = (number, name.into(), vec![exam]);
+        card.access_code = "ABCD-EFGH-JKLM-NPQR".into();
+        card
+    };
+    (270_001..).zip(NAMES).map(card).collect()
 }
 
-fn make(job: &Job, out: &Path, arguments: &[&str]) -> Output {
+fn written<'a>(heading: &Heading, cards: impl Iterator<Item = (&'a str, AdmitCard)>) -> Vec<u8> {
     let mut bytes = Vec::new();
-    job.write(&mut bytes).expect("a Vec takes every byte");
+    let mut writer = CardWriter::new(&mut bytes, heading).expect("a Vec takes every byte");
+    for (file, card) in cards {
+        writer
+            .card(file.to_owned(), card)
+            .expect("a Vec takes every byte");
+    }
+    writer.finish().expect("a Vec takes every byte");
+    bytes
+}
+
+fn make(language: Language, cards: Vec<AdmitCard>, out: &Path, arguments: &[&str]) -> Output {
+    let heading = Heading::new(language, Vec::new(), Filing::Series);
+    let bytes = written(&heading, cards.into_iter().map(|card| ("", card)));
     run(&bytes, out, arguments)
 }
 
-/// The job's cards in Marathi, under these file names and as `edit` leaves them.
+/// The cards in Marathi, under these file names and as `edit` leaves them.
 fn stream(filing: Filing, names: &[&str], edit: impl Fn(&mut AdmitCard)) -> Vec<u8> {
-    let (Job { sheet, cards }, mut bytes) = (job(Language::Marathi), Vec::new());
-    let write = || {
-        let mut writer = CardWriter::new(&mut bytes, &Heading::new(sheet.language, Vec::new(), filing))?;
-        for (name, card) in names.iter().zip(cards) {
-            let mut card = AdmitCard::of_sheet(&sheet, card);
-            edit(&mut card);
-            writer.card((*name).to_owned(), card)?;
-        }
-        writer.finish()
-    };
-    write().expect("a Vec takes every byte");
-    bytes
+    let (heading, mut cards) = (Heading::new(Language::Marathi, Vec::new(), filing), cards());
+    cards.iter_mut().for_each(edit);
+    written(&heading, names.iter().copied().zip(cards))
 }
 
 fn add_contact(card: &mut AdmitCard, privacy: &str) {
@@ -79,7 +73,7 @@ fn add_contact(card: &mut AdmitCard, privacy: &str) {
         ("en".into(), "Not this one".into()),
     ]
     .into();
-    (card.contact, card.opens_portal) = (Some(contact), true);
+    card.contact = Some(contact);
 }
 
 fn run(bytes: &[u8], out: &Path, arguments: &[&str]) -> Output {
@@ -120,7 +114,7 @@ fn other_programs_read_from_a_card_what_stands_on_it() {
     let place = tempfile::tempdir().unwrap();
     for language in Language::ALL {
         let out = place.path().join(format!("{language}.pdf"));
-        let made = make(&job(language), &out, &[]);
+        let made = make(language, cards(), &out, &[]);
         assert!(made.status.success(), "{made:?}");
         let Some(text) = read_by("pdftotext", &["-layout"], &out) else {
             return;
@@ -148,7 +142,7 @@ fn other_programs_read_from_a_card_what_stands_on_it() {
 fn the_qr_code_holds_the_candidates_address() {
     let place = tempfile::tempdir().unwrap();
     let out = place.path().join("cards.pdf");
-    assert!(make(&job(Language::Marathi), &out, &[]).status.success());
+    assert!(make(Language::Marathi, cards(), &out, &[]).status.success());
     let drawn = Command::new("pdftoppm")
         .args(["-r", "150", "-f", "2", "-l", "2", "-png", "-singlefile"])
         .arg(&out)
@@ -168,27 +162,27 @@ fn the_qr_code_holds_the_candidates_address() {
 }
 
 #[test]
-fn the_longest_texts_of_a_roster_stay_on_their_card() {
+fn the_longest_texts_of_a_list_stay_on_their_card() {
     let place = tempfile::tempdir().unwrap();
     let out = place.path().join("long.pdf");
-    let mut long = job(Language::English);
+    let mut long = cards();
     let names = [
         "W".repeat(100),
         "स्त्री".repeat(16),
         "@".repeat(100),
         "W ".repeat(50),
     ];
-    for (card, name) in long.cards.iter_mut().zip(&names) {
+    for (card, name) in long.iter_mut().zip(&names) {
         card.number = u32::MAX;
         card.name.clone_from(name);
-        card.roll = "n".repeat(40);
-        card.batch = "n".repeat(40);
-        card.slot = "n".repeat(40);
-        card.seat = "n".repeat(40);
-        card.centre = "n".repeat(200);
-        card.address = format!("https://{}.example/#c=1", "w".repeat(60));
+        let exam = &mut card.exams[0];
+        exam.roll = "n".repeat(40);
+        exam.hall = "n".repeat(40);
+        exam.seat = "n".repeat(40);
+        exam.venue = "n".repeat(200);
+        exam.sign_in_url = format!("https://{}.example/#c=1", "w".repeat(60));
     }
-    let made = make(&long, &out, &[]);
+    let made = make(Language::English, long, &out, &[]);
     assert!(made.status.success(), "{made:?}");
     let Some(boxes) = read_by("pdftotext", &["-bbox"], &out) else {
         return;
@@ -218,16 +212,16 @@ fn many_cards_come_in_numbered_files_and_a_failure_leaves_none() {
         names
     };
     // The last of the candidates has an address that no code holds.
-    let mut odd = job(Language::Hindi);
-    odd.cards[4].address = "https://".repeat(99);
-    let failed = make(&odd, &out, &["--per-file", "2"]);
+    let mut odd = cards();
+    odd[4].exams[0].sign_in_url = "https://".repeat(99);
+    let failed = make(Language::Hindi, odd, &out, &["--per-file", "2"]);
     assert!(!failed.status.success() && held().is_empty(), "{failed:?}");
     let said = String::from_utf8_lossy(&failed.stderr).into_owned();
     assert!(said.contains("candidate 270005"), "{said}");
-    let made = make(&job(Language::Hindi), &out, &["--per-file", "2"]);
+    let made = make(Language::Hindi, cards(), &out, &["--per-file", "2"]);
     assert!(made.status.success(), "{made:?}");
     assert_eq!(held(), ["cards-001.pdf", "cards-002.pdf", "cards-003.pdf"]);
-    let again = make(&job(Language::Hindi), &out, &["--per-file", "2"]);
+    let again = make(Language::Hindi, cards(), &out, &["--per-file", "2"]);
     let said = String::from_utf8_lossy(&again.stderr).into_owned();
     assert!(
         !again.status.success() && said.contains("cards-001.pdf exists"),

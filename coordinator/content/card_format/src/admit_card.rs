@@ -6,7 +6,7 @@ use std::fmt;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{Card, CardContact, Sheet};
+use super::CardContact;
 
 const MS_PER_MINUTE: i64 = 60_000;
 
@@ -25,9 +25,6 @@ pub struct AdmitCard {
     pub access_code: String,
     /// The person's exams, earliest first. Exams without times come last.
     pub exams: Vec<CardExam>,
-    /// Whether the card's number and access code also sign in to the portal. False for a sitting by batch (a standalone
-    /// sitting outside any exam), which has no results on the portal.
-    pub opens_portal: bool,
     /// The board's contact details. The centre omits them from each card, and sends them once, in the plan that lists
     /// who gets a card.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -40,7 +37,7 @@ pub struct AdmitCard {
     pub zone: Option<String>,
 }
 
-/// One exam on a card, or a sitting by batch (a standalone sitting outside any exam).
+/// One exam on a card.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
 #[non_exhaustive]
@@ -63,10 +60,6 @@ pub struct CardExam {
     pub hall: String,
     /// The candidate's seat in the hall.
     pub seat: String,
-    /// The candidate's batch in the roster. Set only for a sitting by batch (a standalone sitting outside any exam).
-    pub batch: String,
-    /// The part of the day. Only a roster file provides it.
-    pub slot: String,
     /// The code of the language in which the candidate takes the exam, such as `mr`.
     pub medium: String,
     /// The candidate's electives, as the paper names them.
@@ -81,8 +74,7 @@ pub struct CardExam {
 #[serde(default)]
 #[non_exhaustive]
 pub struct CardTimes {
-    /// The time by which the candidate must be at the venue. Null for a sitting by batch (a standalone sitting outside
-    /// any exam).
+    /// The time by which the candidate must be at the venue. If it is null, none is printed.
     pub report_ms: Option<i64>,
     /// The earliest time at which the candidate may begin.
     pub opens_ms: i64,
@@ -106,40 +98,6 @@ impl AdmitCard {
         self.exams
             .iter()
             .all(|exam| exam.times.is_none() || !exam.seat.is_empty())
-    }
-
-    /// Converts a card in the older [`super::Job`] format. That format does not record how much of the duration is
-    /// extra time, so the end time is extended only if the duration would not fit otherwise.
-    pub fn of_sheet(sheet: &Sheet, card: Card) -> Self {
-        let times = CardTimes {
-            opens_ms: sheet.opens_ms,
-            ends_ms: sheet.closes_ms,
-            duration_ms: i64::from(card.minutes) * MS_PER_MINUTE,
-            ..CardTimes::default()
-        };
-        // If the duration is longer than the window, the excess must be extra time, so the end moves later.
-        let ends_ms = times
-            .ends_ms
-            .max(times.opens_ms.saturating_add(times.duration_ms));
-        let exam = CardExam {
-            title: sheet.title.clone(),
-            roll: card.roll,
-            times: Some(CardTimes { ends_ms, ..times }),
-            district: card.district,
-            venue: card.centre,
-            seat: card.seat,
-            batch: card.batch,
-            slot: card.slot,
-            sign_in_url: card.address,
-            ..CardExam::default()
-        };
-        Self {
-            number: card.number,
-            name: card.name,
-            access_code: card.access_code,
-            exams: vec![exam],
-            ..Self::default()
-        }
     }
 }
 

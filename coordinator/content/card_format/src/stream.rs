@@ -2,14 +2,17 @@
 //! for the [`Heading`], one per card, and an end marker. Without that last line the writer has failed, and the reader
 //! must keep nothing.
 
-use std::io::{self, BufRead, Write};
+use std::io::{self, BufRead, Read, Write};
 
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
-use super::{
-    AdmitCard, CARDS_MAX, JobError, Language, Sheet,
-    job::{line_in, line_out},
-};
+use super::{AdmitCard, Language};
+
+/// The maximum number of cards in one stream: enough for a whole state, with headroom.
+pub const CARDS_MAX: usize = 1_000_000;
+
+/// The maximum length of one JSON line, in bytes.
+pub(crate) const LINE_BYTES_MAX: usize = 64 * 1024;
 
 /// How the cards are distributed over output files.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -43,21 +46,36 @@ pub struct Heading {
 #[derive(Debug)]
 pub struct CardWriter<W>(W);
 
-/// Reads a stream written by a [`CardWriter`], or a [`super::Job`] in the older format.
+/// Reads a stream written by a [`CardWriter`].
 #[derive(Debug)]
 pub struct CardReader<R> {
     from: R,
     heading: Heading,
-    /// `Some` only if the input is a `Job` in the older format.
-    sheet: Option<Sheet>,
     cards: usize,
 }
 
-#[derive(Deserialize)]
-#[serde(untagged)]
-enum First {
-    Stream(Heading),
-    Job(Sheet),
+/// Why a stream cannot be read.
+#[derive(Debug, thiserror::Error)]
+pub enum StreamError {
+    /// Reading from the pipe failed.
+    #[error("the cards cannot be read: {0}")]
+    Pipe(#[from] io::Error),
+    /// A line is malformed or too long. The error omits the line's content, which may contain an access code.
+    #[error(
+        "line {line} of the cards is not what `parikshactl candidate cards` writes ({kind}); use both of one version"
+    )]
+    Line {
+        /// The line number, counted from 1.
+        line: usize,
+        /// What is wrong with the line.
+        kind: &'static str,
+    },
+    /// The stream has no card.
+    #[error("there are no cards to make")]
+    Empty,
+    /// The stream has more than [`CARDS_MAX`] cards.
+    #[error("there are more than {CARDS_MAX} cards; make them in parts")]
+    TooMany,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -101,18 +119,11 @@ impl<W: Write> CardWriter<W> {
 
 impl<R: BufRead> CardReader<R> {
     /// Opens a stream by reading its heading; the cards are read later.
-    pub fn new(mut from: R) -> Result<Self, JobError> {
-        let (heading, sheet) = match line_in(&mut from, 1)?.ok_or(JobError::Empty)? {
-            First::Stream(heading) => (heading, None),
-            First::Job(sheet) => (
-                Heading::new(sheet.language, sheet.instructions.clone(), Filing::Series),
-                Some(sheet),
-            ),
-        };
+    pub fn new(mut from: R) -> Result<Self, StreamError> {
+        let heading = line_in(&mut from, 1)?.ok_or(StreamError::Empty)?;
         Ok(Self {
             from,
             heading,
-            sheet,
             cards: 0,
         })
     }
@@ -123,23 +134,43 @@ impl<R: BufRead> CardReader<R> {
     }
 
     /// Returns the next card with its file name, or `None` at the end. Do not call it again after `None`.
-    pub fn card(&mut self) -> Result<Option<(String, AdmitCard)>, JobError> {
+    pub fn card(&mut self) -> Result<Option<(String, AdmitCard)>, StreamError> {
         let line = self.cards + 2;
         let kind = "the cards break off there";
-        let next = match &self.sheet {
-            Some(sheet) => line_in(&mut self.from, line)?.map_or(Line::End, |card| {
-                Line::Card(String::new(), AdmitCard::of_sheet(sheet, card).into())
-            }),
-            None => line_in(&mut self.from, line)?.ok_or(JobError::Line { line, kind })?,
-        };
-        match next {
-            Line::End if self.cards == 0 => Err(JobError::Empty),
+        match line_in(&mut self.from, line)?.ok_or(StreamError::Line { line, kind })? {
+            Line::End if self.cards == 0 => Err(StreamError::Empty),
             Line::End => Ok(None),
-            Line::Card(..) if self.cards == CARDS_MAX => Err(JobError::TooMany),
+            Line::Card(..) if self.cards == CARDS_MAX => Err(StreamError::TooMany),
             Line::Card(file, card) => {
                 self.cards += 1;
                 Ok(Some((file, *card)))
             }
         }
     }
+}
+
+fn line_out(out: &mut impl Write, value: &impl Serialize) -> io::Result<()> {
+    let mut line = serde_json::to_vec(value)?;
+    line.push(b'\n');
+    out.write_all(&line)
+}
+
+fn line_in<T: DeserializeOwned>(from: &mut impl BufRead, line: usize) -> Result<Option<T>, StreamError> {
+    let mut bytes = Vec::new();
+    from.take(LINE_BYTES_MAX as u64 + 1)
+        .read_until(b'\n', &mut bytes)?;
+    if bytes.is_empty() {
+        return Ok(None);
+    }
+    if bytes.len() > LINE_BYTES_MAX {
+        return Err(StreamError::Line {
+            line,
+            kind: "it is too long",
+        });
+    }
+    let value = serde_json::from_slice(&bytes).map_err(|_| StreamError::Line {
+        line,
+        kind: "it has another form",
+    })?;
+    Ok(Some(value))
 }

@@ -46,8 +46,7 @@ pub struct CardText {
     pub exams: Vec<ExamText>,
     /// The sentence that states the time zone of all times on the card.
     pub zone: &'static str,
-    /// The reminder to keep the card, because it is the only key to the certificate. Empty if the card does not sign in
-    /// to the portal.
+    /// The reminder to keep the card, because it is the only key to the certificate.
     pub keep: &'static str,
     /// The portal, its mock test, and the board's telephone and e-mail.
     pub contact: Vec<Fact>,
@@ -69,7 +68,7 @@ pub struct ExamText {
     pub times: Vec<Fact>,
     /// The venue with its district, and its address.
     pub venue: Vec<Fact>,
-    /// Hall, seat, batch, slot, medium and subjects.
+    /// Hall, seat, medium and subjects.
     pub details: Vec<Fact>,
     /// A note on the effect of a late start and on the candidate's extra time; may be empty.
     pub note: String,
@@ -122,7 +121,7 @@ impl CardText {
             } else {
                 phrases.zone
             },
-            keep: if card.opens_portal { phrases.keep } else { "" },
+            keep: phrases.keep,
             contact: distinct(contact.map(|(label, value)| fact(label, value))),
             privacy: privacy.map(|text| fact(phrases.privacy, text)),
             paste_photo: phrases.paste_photo,
@@ -194,8 +193,6 @@ impl ExamText {
             details: distinct([
                 fact(phrases.hall, &exam.hall),
                 fact(words.seat, &exam.seat),
-                fact(words.batch, &exam.batch),
-                fact(words.slot, &exam.slot),
                 fact(phrases.medium, phrases::medium(&exam.medium, language)),
                 fact(phrases.subjects, exam.subjects.join(", ")),
             ]),

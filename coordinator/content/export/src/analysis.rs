@@ -1,6 +1,6 @@
 //! Item analysis as a table, a row for each item.
 
-use ops_api::{AnalysisRow, ScoreWarning};
+use ops_api::AnalysisRow;
 use papers::analysis::ItemReport;
 
 use crate::{Error, sheet::Sheet};
@@ -23,18 +23,11 @@ pub const HEADER: [&str; 10] = [
     GIVEN,
 ];
 
-/// Returns the table as a workbook. An extra column gives the reason why the scores are out of date, if they are.
+/// Returns the table as a workbook.
 pub fn workbook(report: &AnalysisRow) -> Result<Vec<u8>, Error> {
-    let columns = HEADER.into_iter().map(|name| (name, name != GIVEN));
-    let mut sheet = Sheet::new(columns.chain([("outdated", false)]))?;
-    let outdated = ScoreWarning::why_outdated(&report.warnings).unwrap_or_default();
+    let mut sheet = Sheet::new(HEADER.into_iter().map(|name| (name, name != GIVEN)))?;
     for item in &report.items {
-        sheet.add(
-            row(item, GIVEN_WRITTEN)
-                .iter()
-                .chain([&outdated])
-                .map(String::as_str),
-        )?;
+        sheet.add(row(item, GIVEN_WRITTEN).iter().map(String::as_str))?;
     }
     sheet.finish()
 }

@@ -29,10 +29,8 @@ pub struct Manifest {
     /// One entry per table.
     pub files: Vec<FileEntry>,
     /// Why the scores were out of date when the last file was written; `null` if they were current.
-    #[serde(default)]
     pub outdated: Option<String>,
     /// All warnings about the scores when the last file was written.
-    #[serde(default)]
     pub warnings: Vec<ScoreWarning>,
 }
 

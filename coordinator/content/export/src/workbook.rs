@@ -91,22 +91,20 @@ fn records(csv: &[u8]) -> impl Iterator<Item = csv::Result<StringRecord>> {
 
 /// Returns whether an exported table has a numeric column called `name`.
 fn is_number(name: &str) -> bool {
-    let described = ops_api::tables::EXPORTED
-        .iter()
-        .chain([&ops_api::tables::NORMALISED]);
-    let mut columns = described.flat_map(|table| table.columns);
-    columns.any(|(known, column)| *known == name && *column != Column::Text)
+    let mut columns = ops_api::tables::EXPORTED.iter().flat_map(|table| table.columns);
+    matches!(name, "sitting" | "rank" | "percentile")
+        || columns.any(|(known, column)| *known == name && *column != Column::Text)
 }
 
 #[cfg(test)]
 mod tests {
     use import::{
+        mapping::ColumnMapping,
         marks,
         paper::{Source, read},
-        roster,
+        roster::applications,
         template::TABLE,
     };
-    use protocol::ids::DistrictId;
 
     use super::*;
 
@@ -126,14 +124,11 @@ mod tests {
         assert!(read.iter().all(|one| one.marks == "3.5" && one.sitting == "1"));
         let columns = ["number", "name", "roll", "district", "seat"];
         let mut sheet = Sheet::new(columns.into_iter().map(|name| (name, name == "number"))).unwrap();
-        sheet.add(["270001", "आशा", "MAR-1", "'=Pune", "2-1"]).unwrap();
-        let districts = [("=Pune".to_owned(), DistrictId(1))].into();
-        let (rows, errors) = roster::candidates(&sheet.finish().unwrap(), &districts);
-        assert!(errors.is_empty(), "{errors:?}");
-        assert_eq!(
-            (rows[0].roll.as_str(), rows[0].place.seat.as_str()),
-            ("MAR-1", "2-1")
-        );
+        sheet.add(["270001", "आशा", "MAR-1", "Pune", "2-1"]).unwrap();
+        let none = ColumnMapping::default();
+        let list = applications::read(&sheet.finish().unwrap(), &none, &none);
+        assert_eq!(list.errors, []);
+        assert!(list.rows[0].cells().eq(["270001", "आशा", "MAR-1", "Pune", "2-1"]));
     }
 
     #[test]

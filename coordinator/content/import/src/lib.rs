@@ -1,4 +1,4 @@
-//! Importers that turn people's files into papers, answer keys, drafts and rosters. `parikshactl` and the operators'
+//! Importers that turn people's files into papers, answer keys, drafts and lists. `parikshactl` and the operators'
 //! API call them. Every fault is reported with its line and with what to do about it. No input may make an importer
 //! panic, and all inputs are bounded.
 //!
@@ -12,7 +12,6 @@
 //! | any of these, with the format detected | [`paper`] imports it, and [`report`] only checks it |
 //! | any of these as a question bank, with tags | [`bank`] |
 //! | any of these as one table, for its author to correct | [`corrections`] |
-//! | a roster | [`roster`] |
 //! | an exam's list of applicants; venues and their halls | [`roster::applications`], [`roster::venues`] |
 //! | corrections of an answer key | [`key_correction`] |
 //! | marks from a marker | [`marks`] |

@@ -1,4 +1,4 @@
-//! Reads CSV files and workbooks as rows under named columns. The importers of papers, corrections, rosters and marks
+//! Reads CSV files and workbooks as rows under named columns. The importers of papers, corrections, lists and marks
 //! build on this.
 
 pub(crate) mod header;

@@ -32,7 +32,10 @@ use exams::{Meaning, Patch};
 use import::{
     ERRORS_MAX,
     mapping::ColumnMapping,
-    roster::applications::{self, Applications},
+    roster::{
+        applications::{self, Applications},
+        one_roster,
+    },
     spreadsheet,
 };
 use ops_api::{
@@ -108,6 +111,8 @@ pub struct Options {
     pub answers: Vec<Answer>,
     /// Whether people who already have an access code get a new one.
     pub replace_codes: bool,
+    /// The date, such as `2027-01-31`, which decides whose role in a OneRoster zip has ended.
+    pub today: String,
 }
 
 /// The error for options or answers that are invalid regardless of the file's rows.
@@ -157,7 +162,7 @@ impl Known {
             exams = centre.run(ListExams { recent: false }).await?;
         }
         let districts = centre.run(ListDistricts {}).await?;
-        let meanings = centre.run(ListMeanings { all: true }).await?;
+        let meanings = centre.run(ListMeanings {}).await?;
         Ok(Self {
             exams,
             districts,
@@ -187,15 +192,21 @@ impl Known {
 }
 
 impl ApplicationFile {
-    /// Parses a CSV file or a workbook.
+    /// Parses a CSV file, a workbook or a OneRoster zip.
     pub fn read(bytes: &[u8], known: Known, options: Options) -> Result<Self, InvalidOptions> {
         let mut glossary = Glossary::new(&known, &options.answers);
         let mut has_own_words = false;
-        let (mut list, findings) = applications::read_with(
+        let districts = known.districts.iter().flat_map(DistrictRow::names);
+        let districts: Vec<&str> = districts.map(String::as_str).collect();
+        let mut list = applications::read_with(
             bytes,
             &options.columns,
             &options.only,
             &options.conditions,
+            one_roster::Centre {
+                today: &options.today,
+                districts: &districts,
+            },
             &mut |column, value, line| {
                 has_own_words = true;
                 glossary.explain(column, value, line)
@@ -203,24 +214,24 @@ impl ApplicationFile {
         );
         let cities = contradictions::find_cities(&mut list, &known, &options);
         let mut found = interpret::interpret(&list, &known, &options, glossary)?;
-        found.notes.extend((findings.filtered > 0).then(|| {
+        found.notes.extend((list.filtered > 0).then(|| {
             format!(
                 "rows that are left out, because they lack the values that were asked for: {}",
-                findings.filtered
+                list.filtered
             )
         }));
-        let statuses = findings.statuses.into_iter();
+        let statuses = list.statuses.iter();
         Ok(Self {
-            bytes: if has_own_words || findings.filtered > 0 {
+            bytes: if has_own_words || list.filtered > 0 {
                 bytes.to_vec()
             } else {
                 Vec::new()
             },
             questions: found.questions,
             doubts: found.doubts,
-            warnings: [cities, findings.warnings].concat(),
+            warnings: [cities, list.warnings.clone()].concat(),
             statuses: statuses
-                .map(|(header, status)| AdverseStatus::new(header, &status))
+                .map(|(header, status)| AdverseStatus::new(header.clone(), status))
                 .collect(),
             errors: list.errors.iter().cloned().map(InputError::from).collect(),
             notes: found.notes,

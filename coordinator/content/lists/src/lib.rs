@@ -1,4 +1,4 @@
-//! Imports the board's lists from a file into the centre: applications, venues, rosters, changes of details and lists
+//! Imports the board's lists from a file into the centre: applications, venues, class lists, changes of details and lists
 //! of candidate numbers.
 //!
 //! [`import`] parses the file. This crate interprets and checks its rows, and turns them into the operations of
@@ -9,5 +9,4 @@ pub mod class_file;
 pub mod details_file;
 pub mod names_file;
 pub mod numbers_file;
-pub mod roster_file;
 pub mod venue_file;

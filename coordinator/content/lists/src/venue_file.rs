@@ -56,7 +56,7 @@ impl VenueFile {
         }
         let only = known.districts.first().filter(|_| known.districts.len() == 1);
         let district = district.or(only.map(|one| one.name.as_str()));
-        let (mut table, sums) = venues::read_with(bytes, columns, district, &mut |column, value, line| {
+        let mut table = venues::read_with(bytes, columns, district, &mut |column, value, line| {
             glossary.explain(column, value, line)
         });
         let doubts = glossary.doubts();
@@ -65,10 +65,10 @@ impl VenueFile {
             .retain(|error| !doubts.iter().any(|doubt| doubt.settles(&error.column)));
         let mut file = Self {
             errors: table.errors.into_iter().map(InputError::from).collect(),
-            warning: (!sums.is_empty()).then(|| {
+            warning: (!table.sums.is_empty()).then(|| {
                 format!(
                     "left out as totals of the rows above: {}",
-                    import::lines_in_words(&sums)
+                    import::lines_in_words(&table.sums)
                 )
             }),
             keep_accessible: !table.says_accessible,

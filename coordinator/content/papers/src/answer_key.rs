@@ -29,9 +29,6 @@ use serde::{Deserialize, Serialize};
 pub use key::{ACCEPTED_MAX, Key, NamedKey, NumberShare, PairsKey, TextShare, TextsKey};
 pub use layout::{FileLayout, PairLine};
 pub use right::{RightAnswer, right_answers};
-/// The former name of [`ItemStatus`]; a re-export, so that its variants can still be imported.
-#[deprecated(since = "0.2.0", note = "renamed to `ItemStatus`")]
-pub use rules::ItemStatus as Standing;
 pub use rules::{ItemStatus, SECTIONS_MAX, Section};
 pub use share::{NotAShare, SHARE_PLACES_MAX, Share};
 pub(crate) use words::Wording;

@@ -14,7 +14,7 @@ mod cancellation;
 pub mod difference;
 mod key_set;
 pub mod manual;
-pub mod normalise;
+pub mod percentile;
 pub mod plural;
 pub mod scoring;
 pub mod seal;

@@ -1,39 +1,16 @@
 //! Merges the access codes of several codes files. A candidate number may appear in several files, and only the centre
 //! knows which of its codes works.
 
-use std::collections::BTreeMap;
-
 use import::{
     mapping::ColumnMapping,
-    roster::{self, Place, RosterRow},
-    spreadsheet, survey,
+    roster::applications::{self, Field},
 };
-use ops_api::{DistrictRow, InputError};
-use protocol::{
-    ids::{CandidateId, DistrictId},
-    roster::normal_access_code,
-};
+use ops_api::InputError;
+use protocol::{ids::CandidateId, roster::normal_access_code};
 
-/// The columns that an import may write to a codes file, apart from those in [`PLACE`].
-const WRITTEN: [&str; 11] = [
-    "number",
-    "access_code",
-    "application",
-    "name",
-    "roll",
-    "district",
-    "batch",
-    "extra_minutes_per_hour",
-    "needs",
-    "medium",
-    "electives",
-];
+use crate::access_codes::COLUMNS;
 
-/// The columns of a [`Place`], each with the maximum number of characters that a roster allows.
-const PLACE: [(&str, usize); 4] = [("slot", 40), ("centre", 200), ("hall", 40), ("seat", 40)];
-
-/// The data in codes files that the centre cannot supply: access codes and places (slot, venue, hall and seat). Uses
-/// about 70 bytes of memory per line, and more for a line with a place.
+/// The access codes of codes files, which the centre cannot supply. Uses about 60 bytes of memory per line.
 #[derive(Default)]
 pub struct Codes {
     /// Sorted by candidate number. Among lines with the same number, the most recently added file comes first.
@@ -44,30 +21,13 @@ pub(super) struct CodeLine {
     number: CandidateId,
     /// The normalised access code.
     pub(super) code: Option<Box<str>>,
-    pub(super) place: Option<Box<Place>>,
-}
-
-impl CodeLine {
-    fn new(number: CandidateId, code: Option<String>, place: Place) -> Self {
-        Self {
-            number,
-            code: code.map(String::into_boxed_str),
-            place: (place != Place::default()).then(|| Box::new(place)),
-        }
-    }
 }
 
 impl Codes {
-    /// Adds the codes file of an exam or of a roster, as CSV or workbook. On error, nothing is added. This may take
-    /// seconds.
-    pub fn add(
-        &mut self,
-        bytes: &[u8],
-        districts: &[DistrictRow],
-        mapping: &ColumnMapping,
-    ) -> Result<(), Vec<InputError>> {
+    /// Adds a codes file, as CSV or workbook. On error, nothing is added. This may take seconds.
+    pub fn add(&mut self, bytes: &[u8], mapping: &ColumnMapping) -> Result<(), Vec<InputError>> {
         let plain = mapping.is_empty().then(|| as_written(bytes)).flatten();
-        let mut lines = plain.map_or_else(|| as_roster(bytes, districts, mapping), Ok)?;
+        let mut lines = plain.map_or_else(|| as_applicants(bytes, mapping), Ok)?;
         lines.append(&mut self.lines);
         lines.sort_by_key(|line| line.number);
         self.lines = lines;
@@ -85,81 +45,40 @@ impl Codes {
     }
 }
 
-/// Parses a CSV file in exactly the form that an import writes, line by line, because full roster rows would take ten
-/// times the memory. Returns `None` for any other file.
+/// Parses a CSV file in exactly the form that an import writes, without checking or keeping its names. Returns `None`
+/// for any other file.
 fn as_written(bytes: &[u8]) -> Option<Vec<CodeLine>> {
     let mut reader = csv::Reader::from_reader(bytes);
-    let header = reader.headers().ok()?.clone();
-    let column = |name: &str| header.iter().position(|cell| cell == name);
-    let known = WRITTEN.into_iter().chain(PLACE.map(|(name, _)| name));
-    if known.filter_map(column).count() != header.len() {
+    if !reader.headers().ok()?.iter().eq(COLUMNS) {
         return None;
     }
-    let (number, code) = (column("number")?, column("access_code")?);
-    let place = PLACE.map(|(name, chars_max)| (column(name), chars_max));
     let line = |record: csv::StringRecord| {
-        let [slot, centre, hall, seat] = place.map(|(column, chars_max)| {
-            let cell = column
-                .and_then(|column| record.get(column))
-                .map_or("", spreadsheet::read)
-                .trim();
-            (cell.chars().count() <= chars_max && !cell.contains(char::is_control)).then(|| cell.to_owned())
-        });
-        let place = Place {
-            slot: slot?,
-            centre: centre?,
-            hall: hall?,
-            seat: seat?,
-        };
-        let code = match record.get(code)? {
+        let code = match record.iter().next_back()? {
             "" => None,
-            code => Some(normal_access_code(code)?),
+            code => Some(normal_access_code(code)?.into()),
         };
-        Some(CodeLine::new(
-            CandidateId(record.get(number)?.parse().ok()?),
-            code,
-            place,
-        ))
+        let number = CandidateId(record.get(0)?.parse().ok()?);
+        Some(CodeLine { number, code })
     };
     reader.into_records().map(|record| line(record.ok()?)).collect()
 }
 
-/// Parses the file with the general roster reader, which accepts every roster format and reports errors for the user.
-fn as_roster(
-    bytes: &[u8],
-    districts: &[DistrictRow],
-    mapping: &ColumnMapping,
-) -> Result<Vec<CodeLine>, Vec<InputError>> {
-    let names = districts
-        .iter()
-        .flat_map(|row| row.names().map(|name| (name.clone(), DistrictId(row.id))));
-    let names: BTreeMap<_, _> = names.collect();
-    // Names and districts come from the centre, so the file needs none.
-    let anybody = |number| Some(RosterRow::new(0, number, String::new(), DistrictId(0)));
-    let read = |mapping: &ColumnMapping| roster::read_mapped(bytes, &names, &anybody, "", mapping);
-    let mut file = read(mapping);
-    let has_applications = || {
-        let columns = survey::roster(bytes, mapping).unwrap_or_default();
-        columns
-            .iter()
-            .any(|column| column.header.trim().eq_ignore_ascii_case("application"))
+/// Parses the file as a list of applicants, which may have any format, and reports errors for the user.
+fn as_applicants(bytes: &[u8], mapping: &ColumnMapping) -> Result<Vec<CodeLine>, Vec<InputError>> {
+    let list = applications::read(bytes, mapping, &ColumnMapping::default());
+    if !list.errors.is_empty() {
+        return Err(list.errors.into_iter().map(InputError::from).collect());
+    }
+    let line = |row| {
+        let filled = |field| list.cell(row, field).filter(|cell| !cell.is_empty());
+        let Some(number) = filled(Field::Number).and_then(|cell| cell.parse().ok()) else {
+            let problem = "the candidate number is missing; use the codes file that the import wrote";
+            return Err(vec![list.error(row, "number", problem.to_owned()).into()]);
+        };
+        Ok(CodeLine {
+            number: CandidateId(number),
+            code: filled(Field::AccessCode).map(Into::into),
+        })
     };
-    if !file.errors.is_empty() && has_applications() {
-        // An exam's codes file has an `application` column, which a roster lacks, so retry without that column.
-        file = read(
-            &"application=skip"
-                .parse()
-                .into_iter()
-                .chain([mapping.clone()])
-                .collect(),
-        );
-    }
-    if !file.errors.is_empty() {
-        return Err(file.errors.into_iter().map(InputError::from).collect());
-    }
-    Ok(file
-        .rows
-        .into_iter()
-        .map(|row| CodeLine::new(row.number, row.access_code, row.place))
-        .collect())
+    list.rows.iter().map(line).collect()
 }

@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use import::roster::Place;
 use ops_api::{
     Call,
     prepare::cards::{
@@ -13,7 +12,7 @@ use ops_api::{
 use papers::cards::{AdmitCard, CardContact};
 use protocol::ids::{CandidateId, SittingId};
 
-use super::{Addresses, CardsError, Codes, codes::CodeLine, file_names, in_groups};
+use super::{Addresses, CardsError, Codes, file_names, in_groups};
 
 pub const NAMED_MAX: usize = CARDS_READ_MAX;
 
@@ -110,16 +109,6 @@ impl CardRun {
             });
             // Detect a missing address now, rather than after an hour of typesetting.
             run.addresses.check(venue)?;
-            if venue.venue.is_empty() {
-                let place = |number: &CandidateId| {
-                    run.codes
-                        .of(*number)
-                        .first()
-                        .and_then(|line| line.place.as_deref())
-                        .map(Place::venue)
-                };
-                venue.candidates.sort_by_cached_key(place);
-            }
         }
         plan.venues.retain(|venue| !venue.candidates.is_empty());
         without_code.sort_unstable();
@@ -194,9 +183,7 @@ impl CardRun {
     fn request(&self, people: &[CandidateId]) -> ReadCards {
         let person = |number: &CandidateId| CardCodes {
             number: *number,
-            codes: tried(&self.codes, *number)
-                .map(|(code, _)| code.to_owned())
-                .collect(),
+            codes: tried(&self.codes, *number).map(str::to_owned).collect(),
         };
         ReadCards {
             body: CardsWanted {
@@ -206,7 +193,7 @@ impl CardRun {
         }
     }
 
-    /// Adds the access code, contact details, sign-in addresses and seating to the card from the centre. Returns `None`
+    /// Adds the access code, contact details and sign-in addresses to the card from the centre. Returns `None`
     /// if the person has no sitting or no working code.
     fn complete(&mut self, row: CardRow) -> Result<Option<ReadyCard>, CardsError> {
         let (file_name, mut card) = (file_names::of_person(&row), row.card);
@@ -215,7 +202,7 @@ impl CardRun {
             self.tally.without_sitting.add(&card);
             return Ok(None);
         }
-        let Some((code, line)) = row
+        let Some(code) = row
             .working_code
             .and_then(|place| tried(&self.codes, number).nth(place))
         else {
@@ -223,24 +210,10 @@ impl CardRun {
             return Ok(None);
         };
         card.access_code = in_groups(code);
-        let contact = card.contact.insert(self.contact.clone());
-        if !card.opens_portal {
-            contact.portal_url.clear();
-        }
-        // A card has fingerprints only if it is for exams, not for a sitting by batch. An exam's seating always comes
-        // from the centre, never from the codes file.
-        let place = line.place.as_deref().filter(|_| row.fingerprints.is_empty());
+        card.contact = Some(self.contact.clone());
         for exam in card.exams.iter_mut().filter(|exam| exam.times.is_some()) {
             if exam.sign_in_url.is_empty() {
                 exam.sign_in_url = self.addresses.of_candidate(&exam.district, number.0)?;
-            }
-            let Some(place) = place else { continue };
-            exam.slot.clone_from(&place.slot);
-            if [&exam.venue, &exam.hall, &exam.seat]
-                .iter()
-                .all(|text| text.is_empty())
-            {
-                [exam.venue, exam.hall, exam.seat] = place.stored().map(str::to_owned);
             }
         }
         for (exam, fingerprint) in row.fingerprints {
@@ -259,10 +232,10 @@ impl CardRun {
     }
 }
 
-/// Returns the candidate's codes that are sent to the centre for checking, each with its line in the codes file.
-fn tried(codes: &Codes, number: CandidateId) -> impl Iterator<Item = (&str, &CodeLine)> {
+/// Returns the candidate's codes that are sent to the centre for checking.
+fn tried(codes: &Codes, number: CandidateId) -> impl Iterator<Item = &str> {
     let lines = codes.of(number).iter();
     lines
-        .filter_map(|line| Some((line.code.as_deref()?, line)))
+        .filter_map(|line| line.code.as_deref())
         .take(CODES_TRIED_MAX)
 }

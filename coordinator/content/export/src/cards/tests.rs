@@ -12,7 +12,7 @@ const OLD: &str = "ABCDEFGHJKLMNPQR";
 const NEW: &str = "RQPNMLKJHGFEDCBA";
 
 fn add(codes: &mut Codes, bytes: impl AsRef<[u8]>) -> Result<(), Vec<ops_api::InputError>> {
-    codes.add(bytes.as_ref(), &[], &ColumnMapping::default())
+    codes.add(bytes.as_ref(), &ColumnMapping::default())
 }
 
 #[test]
@@ -47,10 +47,6 @@ fn codes_are_gathered_from_files_of_every_form() {
         [of(7), of(8), of(9), of(10)],
         [vec![Some(NEW), Some(OLD)], vec![Some(OLD)], vec![None], vec![]]
     );
-    assert_eq!(
-        codes.of(CandidateId(7))[0].place.as_ref().unwrap().slot,
-        "9 to 11"
-    );
     assert_eq!(codes.people(), 3);
 }
 
@@ -63,6 +59,8 @@ fn a_file_with_an_error_names_its_line_and_adds_nothing() {
     )
     .unwrap_err();
     assert_eq!((errors[0].line, errors[0].column.as_str()), (3, "access_code"));
+    let errors = add(&mut codes, "application,name\nA1,Asha\n").unwrap_err();
+    assert_eq!((errors[0].line, errors[0].column.as_str()), (2, "number"));
     assert_eq!(codes.people(), 0);
 }
 

@@ -1,4 +1,4 @@
-//! Parses the CSV of `ExportExamResults`. Columns are found by name, and one that only a newer version knows is text.
+//! Parses the CSV of `ExportExamResults`. Columns are found by name, and any other column is text.
 
 use std::{collections::BTreeMap, ops::Range};
 

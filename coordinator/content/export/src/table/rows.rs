@@ -10,8 +10,6 @@ pub(super) struct Rows<'t> {
     stream: CsvStream,
     /// The number of cells in the header line. `None` until that line has arrived.
     columns: Option<usize>,
-    /// For each of the table's columns, the index of its cell. `None` if the rows have exactly the table's columns.
-    places: Option<Vec<Option<usize>>>,
     count: u64,
 }
 
@@ -21,13 +19,11 @@ impl<'t> Rows<'t> {
             table,
             stream: CsvStream::default(),
             columns: None,
-            places: None,
             count: 0,
         }
     }
 
-    /// Consumes a chunk, and calls `give` with each data row that is now complete. The row has exactly the table's
-    /// columns.
+    /// Consumes a chunk, and calls `give` with each data row that is now complete.
     pub(super) fn take(
         &mut self,
         piece: &[u8],
@@ -37,7 +33,7 @@ impl<'t> Rows<'t> {
         let mut csv = csv::ReaderBuilder::new()
             .has_headers(false)
             .from_reader(whole.as_slice());
-        let (mut row, mut known) = (csv::StringRecord::new(), csv::StringRecord::new());
+        let mut row = csv::StringRecord::new();
         while csv.read_record(&mut row)? {
             let Some(columns) = self.columns else {
                 self.check_header(&row)?;
@@ -47,13 +43,7 @@ impl<'t> Rows<'t> {
                 return Err(Error::DamagedRow);
             }
             self.count += 1;
-            if let Some(places) = &self.places {
-                known.clear();
-                known.extend(places.iter().map(|place| place.map_or("", |place| &row[place])));
-                give(&known)?;
-            } else {
-                give(&row)?;
-            }
+            give(&row)?;
         }
         Ok(())
     }
@@ -76,18 +66,10 @@ impl<'t> Rows<'t> {
         Ok(())
     }
 
-    /// Finds the table's columns by name. A newer centre may send more, which are ignored. An older centre may lack the
-    /// last ones, which then stay empty. A header that is neither is refused.
     fn check_header(&mut self, row: &csv::StringRecord) -> Result<(), Error> {
-        let expected = || self.table.columns.iter().map(|(name, _)| *name);
-        let places: Vec<_> = expected()
-            .map(|name| row.iter().position(|own| own == name))
-            .collect();
-        if places.contains(&None) && !row.iter().eq(expected().take(row.len())) {
+        if !row.iter().eq(self.table.columns.iter().map(|(name, _)| *name)) {
             return Err(Error::UnknownColumns(self.table.name));
         }
-        let is_exact = row.iter().eq(expected());
-        self.places = (!is_exact).then_some(places);
         self.columns = Some(row.len());
         Ok(())
     }
@@ -139,35 +121,10 @@ mod tests {
         };
         for size in 1..20 {
             assert_eq!(count("a,b\n1,\"x,\ny\"\n2,क\n".as_bytes(), size), Some(2));
-            assert_eq!(count(b"a\n1\n", size), Some(1));
+            assert_eq!(count(b"a\n1\n", size), None);
             assert_eq!(count(b"a,b\n1,2,3\n", size), None);
             assert_eq!(count(b"a,b\n1,\xff\n", size), None);
             assert_eq!(count(b"a,b\n1,2", size), None);
-        }
-    }
-
-    #[test]
-    fn columns_that_an_earlier_centre_lacks_are_empty() {
-        let mut rows = Vec::new();
-        let give = |row: &csv::StringRecord| {
-            rows.push(row.clone());
-            Ok(())
-        };
-        Rows::new(&TABLE).take(b"a\n1\n", give).unwrap();
-        assert_eq!(rows, [vec!["1", ""]]);
-    }
-
-    #[test]
-    fn columns_that_a_newer_centre_adds_are_ignored() {
-        for csv in ["a,b,c\n1,x,new\n", "c,b,a\nnew,x,1\n"] {
-            let mut rows = Vec::new();
-            let give = |row: &csv::StringRecord| {
-                rows.push(row.clone());
-                Ok(())
-            };
-            Rows::new(&TABLE).take(csv.as_bytes(), give).unwrap();
-            assert_eq!(rows, [vec!["1", "x"]]);
-            Rows::new(&TABLE).check(csv.as_bytes()).unwrap();
         }
     }
 

@@ -10,7 +10,7 @@ use crate::{
     },
 };
 
-fn halls(text: &str) -> (venues::Halls, Vec<u64>) {
+fn halls(text: &str) -> venues::Halls {
     venues::read_with(
         text.as_bytes(),
         &ColumnMapping::default(),
@@ -31,9 +31,9 @@ fn a_total_never_becomes_a_venue() {
         ("Total Academy,Lab 1,70", "venue"),
         ("Grand School,,70", "venue"),
     ] {
-        let (read, sums) = halls(&format!("venue,hall,seats\nFort,,40\nLake,,30\n{row}\n"));
+        let read = halls(&format!("venue,hall,seats\nFort,,40\nLake,,30\n{row}\n"));
         let found = [
-            ("sum", sums == [4]),
+            ("sum", read.sums == [4]),
             ("error", !read.errors.is_empty()),
             ("venue", read.rows.len() == 3),
         ];
@@ -53,7 +53,7 @@ fn only_counts_may_have_separators() {
         ("1,20", None),
         ("25.5", None),
     ] {
-        let (read, _) = halls(&format!("venue;seats\nFort;{cell}\n"));
+        let read = halls(&format!("venue;seats\nFort;{cell}\n"));
         assert_eq!(read.rows.first().map(|row| row.seats), seats, "{cell}");
         assert!(
             people::ordered(
@@ -67,7 +67,7 @@ fn only_counts_may_have_separators() {
 
 #[test]
 fn an_address_is_joined_from_its_columns() {
-    let (read, _) = halls("venue,Address 1,Address 2,Address Line 3,seats\nFort,4 Lake Road,-,Haveli,9\n");
+    let read = halls("venue,Address 1,Address 2,Address Line 3,seats\nFort,4 Lake Road,-,Haveli,9\n");
     assert_eq!(read.rows[0].address, "4 Lake Road, Haveli");
 }
 
@@ -77,7 +77,7 @@ fn a_fault_of_the_whole_file_is_reported_once() {
         ("venue,seats,Zone,UPS,Vendor\nFort,9,x,y,z\n", "\"*=skip\""),
         ("venue,seats\nA,\nB,\nC,\n", "also in lines 3, 4"),
     ] {
-        let errors = halls(text).0.errors;
+        let errors = halls(text).errors;
         assert!(
             errors.len() == 1 && errors[0].problem.contains(said),
             "{errors:?}"

@@ -1,20 +1,19 @@
 //! Tests of files as paper setters write them (`shared/data/setter-files`). Each file is either read as intended or
 //! refused with its specific fault, and `check` must agree with the import.
 
-use std::{collections::BTreeMap, path::Path};
-
-use protocol::ids::DistrictId;
+use std::path::Path;
 
 use super::message;
 use crate::{
+    mapping::ColumnMapping,
     paper::{Source, read},
     report::files::{Siblings, check},
-    roster::candidates,
+    roster::applications::{self, Field},
 };
 
 const RIVERS: &str = "Which river passes Nashik? [Tapi / Godavari / Mula / Bhima] = Godavari\n";
 const TWO_RIVERS: &str = "Which river passes Nashik? [Tapi / Godavari] = Godavari\n";
-const ROSTER: &str = "13-roster-of-teachers.csv";
+const APPLICANTS: &str = "13-roster-of-teachers.csv";
 
 /// Each file with the expected output of `message`, or with a substring of the expected error.
 const PAPERS: [(&str, Result<&str, &str>); 23] = [
@@ -139,8 +138,8 @@ fn every_file_of_paper_setters_is_read_as_meant_or_refused_by_name() {
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 
-    let districts = BTreeMap::from([("pune".to_owned(), DistrictId(1))]);
-    let (rows, errors) = candidates(&std::fs::read(folder.join(ROSTER)).unwrap(), &districts);
-    assert!(errors.is_empty(), "{errors:?}");
-    assert_eq!(rows[0].name, "Test Person");
+    let none = ColumnMapping::default();
+    let list = applications::read(&std::fs::read(folder.join(APPLICANTS)).unwrap(), &none, &none);
+    assert_eq!(list.errors, []);
+    assert_eq!(list.cell(&list.rows[0], Field::Name), Some("Test Person"));
 }

@@ -21,9 +21,6 @@ item,section,minimum,kind,marks,penalty,key,also,case,fixed,only,tags,passage,st
 13,Reading,,choice,1,0,D,,,D,en,,,Which of these words is a noun?,run,blue,quickly,none of the three,,,,,,,वाचन,
 ";
 
-/// The header row of a roster, for somebody who starts with an empty sheet.
-pub const ROSTER: &str = "number,name,roll,district,batch,disability,extra_minutes_per_hour,access_code,slot,centre,seat,needs,hall,medium,electives";
-
 /// The template for a key correction, as CSV.
 pub const CORRECTION: &str = "\
 item,key,also,dropped,bonus,marks,penalty,case,section,minimum

@@ -154,8 +154,6 @@ pub(crate) enum Problem {
     BlueprintColumn(&'static str),
     #[error("write in digits how many such questions each paper takes")]
     BlueprintCount,
-    #[error("the column is missing, and this candidate is not registered yet; add it")]
-    NewWithoutColumn,
     // Faults of rows and cells.
     #[error("the row has {held} columns, at most {max} are read; check its commas")]
     RowTooWide { held: usize, max: usize },
@@ -292,13 +290,7 @@ pub(crate) enum Problem {
     MinimumWithoutSection,
     #[error("{0}")]
     Message(String),
-    // Faults of rosters and other lists.
-    #[error("the district `{given}` is not known; known are: {known}. Add it first or correct its name")]
-    UnknownDistrict { given: String, known: String },
-    #[error(
-        "the seat is given already in line {first}, to another candidate of the same centre, hall, batch and slot; give each a seat of their own"
-    )]
-    SeatTwice { first: u64 },
+    // Faults of lists of people and places.
     #[error(
         "is less than the {0} minutes an hour that a candidate with a disability is due; write {0} or more, or leave it empty"
     )]
@@ -313,14 +305,12 @@ pub(crate) enum Problem {
     ScriptIsANumber(String),
     #[error("does not look like a candidate's row; delete what stands below the table, or between its rows")]
     BelowTheTable,
-    #[error("the zip holds only what has changed; export the roster as OneRoster CSV in bulk")]
+    #[error("the zip holds only what has changed; export it as OneRoster CSV in bulk")]
     OnlyChanges,
-    #[error("`{0}` is missing in the zip; export the roster as OneRoster CSV in bulk again")]
+    #[error("`{0}` is missing in the zip; export it as OneRoster CSV in bulk again")]
     OneRosterFile(&'static str),
-    #[error(
-        "no organisation above `{given}` has the name of a district; known are: {known}. Name the district's organisation so"
-    )]
-    NoDistrictAbove { given: String, known: String },
+    #[error("no enabled user has the role `teacher`; a OneRoster zip gives only its teachers")]
+    NoTeachers,
     #[error(
         "is not an access code; leave it empty to have one made, or write 16 letters and digits in the form ABCD-EFGH-JKLM-NPQR, without I, O, 0 and 1"
     )]

@@ -85,15 +85,6 @@ fn paper_table(format: Format, bytes: &[u8], mapping: &ColumnMapping) -> Option<
     all.min_by_key(|columns| columns.iter().all(|column| column.name.is_some()))
 }
 
-/// Returns the columns of a roster. `None` if the file is not a table or has no header.
-pub fn roster(bytes: &[u8], mapping: &ColumnMapping) -> Option<Vec<Column>> {
-    let source = roster::Source::new(bytes).ok()?;
-    let (table, _) = source.head(None, mapping).ok()?;
-    let (first, rows) = table.first().ok()?;
-    let header = roster::headers::of_row(first, mapping);
-    (header.read().count() > 0 || header::may_be_one(first)).then(|| columns(&header, rows))
-}
-
 /// Returns the columns of an exam's list of applicants. For a workbook, prefers the first sheet that has an unresolved
 /// column.
 pub fn applications(bytes: &[u8], mapping: &ColumnMapping) -> Option<Vec<Column>> {
@@ -112,7 +103,7 @@ fn of_sheets(bytes: &[u8], mapping: &ColumnMapping, kind: &Kind) -> Option<Vec<C
         let (first, rows) = table.first().ok()?;
         let header = kind.header(first, mapping);
         let is_header = header.read().count() > 0 || header::may_be_one(first);
-        is_header.then(|| columns_with(&header, rows, kind.repeatable))
+        is_header.then(|| columns(&header, rows, kind.repeatable))
     });
     all.min_by_key(|columns| columns.iter().all(|column| column.name.is_some()))
 }
@@ -120,7 +111,7 @@ fn of_sheets(bytes: &[u8], mapping: &ColumnMapping, kind: &Kind) -> Option<Vec<C
 /// Like [`columns`], but gives the name `tags` to every column that classifies questions, such as by topic or
 /// difficulty, and the name `explanation` to every column of explanations.
 fn paper_columns(header: &Header<'_>, rows: &[Row]) -> Vec<Column> {
-    let mut all = columns(header, rows);
+    let mut all = columns(header, rows, &[]);
     for column in &mut all {
         let name = header.given(column.position - 1).unwrap_or(&column.header);
         if Classifier::of(name).is_some() {
@@ -132,11 +123,7 @@ fn paper_columns(header: &Header<'_>, rows: &[Row]) -> Vec<Column> {
     all
 }
 
-fn columns(header: &Header<'_>, rows: &[Row]) -> Vec<Column> {
-    columns_with(header, rows, &[roster::headers::ELECTIVES])
-}
-
-fn columns_with(header: &Header<'_>, rows: &[Row], repeatable: &[&str]) -> Vec<Column> {
+fn columns(header: &Header<'_>, rows: &[Row], repeatable: &[&str]) -> Vec<Column> {
     let is_unique = |name: &String| {
         repeatable.contains(&name.as_str()) || header.read().filter(|(_, other)| other == name).count() < 2
     };

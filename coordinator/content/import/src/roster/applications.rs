@@ -12,7 +12,7 @@ mod tests;
 
 use std::collections::BTreeMap;
 
-use protocol::needs::Needs;
+use protocol::{language::Language, needs::Needs};
 
 pub(crate) use self::headers::KIND;
 use self::{columns::Columns, date::DateOrder, statuses::Filter};
@@ -23,7 +23,7 @@ pub use self::{
 use super::{
     Source,
     cells::Faults,
-    choices, needs, sheets,
+    needs, one_roster, sheets,
     values::{self, Explain},
     weak_codes,
 };
@@ -32,6 +32,7 @@ use crate::{
     mapping::ColumnMapping,
     tables::{
         header::Header,
+        names::compared,
         table::{Batches, Table},
         vocabulary::words,
     },
@@ -42,7 +43,6 @@ const SEPARATOR: char = '\u{1f}';
 
 /// The result of reading a list of applicants.
 #[derive(Debug, Default)]
-#[non_exhaustive]
 pub struct Applications {
     /// The sheets that have the required columns. A text file counts as one sheet.
     pub sheets: Vec<Sheet>,
@@ -56,11 +56,16 @@ pub struct Applications {
     pub hidden: Vec<String>,
     /// The names of the sheets that have rows but lack the required columns.
     pub other_sheets: Vec<String>,
+    /// The skipped columns that contain values such as `Failed`, by header.
+    pub statuses: BTreeMap<String, Status>,
+    /// Warnings about columns and cells, in English.
+    pub warnings: Vec<String>,
+    /// The number of rows left out because they did not meet the `conditions` of [`read_with`].
+    pub filtered: usize,
 }
 
 /// One table of a file.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Sheet {
     /// The sheet's name. Empty for a text file.
     pub name: String,
@@ -70,7 +75,6 @@ pub struct Sheet {
 
 /// A column that is read.
 #[derive(Debug, Clone)]
-#[non_exhaustive]
 pub struct Column {
     /// The column's header in the file.
     pub header: String,
@@ -83,7 +87,6 @@ pub struct Column {
 /// The meaning of a column, and the form in which [`ApplicationRow::cells`] returns its values. Any cell except the
 /// name may be empty.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Field {
     /// The application number, in upper case. Every row has this or a candidate number.
     Application,
@@ -99,7 +102,7 @@ pub enum Field {
     Preference,
     /// The exams that the person applied for, as written.
     Exam,
-    /// A batch as in a roster, which may identify an exam.
+    /// A batch, which may identify an exam.
     Batch,
     /// The medium as written. [`medium`] parses it.
     Medium,
@@ -133,7 +136,6 @@ pub enum Field {
 }
 
 /// One row of the list. Its cells share one allocation, so that a whole state's list fits into memory.
-#[non_exhaustive]
 pub struct ApplicationRow {
     /// The line in the file, or the row in its sheet.
     pub line: u64,
@@ -142,33 +144,28 @@ pub struct ApplicationRow {
     cells: Box<str>,
 }
 
-/// Warnings about the rows that were accepted, and the number of rows that were filtered out.
-#[derive(Debug, Default)]
-#[non_exhaustive]
-pub struct Findings {
-    /// The skipped columns that contain values such as `Failed`, by header.
-    pub statuses: BTreeMap<String, Status>,
-    /// Warnings about columns and cells, in English.
-    pub warnings: Vec<String>,
-    /// The number of rows left out because they did not meet the `conditions` of [`read_with`].
-    pub filtered: usize,
-}
-
 struct Reader<'a> {
     mapping: &'a ColumnMapping,
     only: &'a ColumnMapping,
     conditions: &'a [ColumnMapping],
+    centre: one_roster::Centre<'a>,
     explain: Explain<'a>,
     list: Applications,
-    findings: Findings,
     /// The evidence on the date format of the sheet that is being read.
     dates: DateOrder,
 }
 
-/// Reads a list from CSV or a workbook. `only` limits columns to exams, with lines such as `Subject=tet-2`. Two columns
+/// Reads a list from CSV, a workbook or a OneRoster zip. `only` limits columns to exams, with lines such as `Subject=tet-2`. Two columns
 /// that are limited to different exams may have the same meaning.
 pub fn read(bytes: &[u8], mapping: &ColumnMapping, only: &ColumnMapping) -> Applications {
-    read_with(bytes, mapping, only, &[], &mut |_, _, _| None).0
+    read_with(
+        bytes,
+        mapping,
+        only,
+        &[],
+        one_roster::Centre::default(),
+        &mut |_, _, _| None,
+    )
 }
 
 /// Like [`read`], but accepts only the rows that meet `conditions`. Each condition is a line `HEADER=VALUE`, and
@@ -178,32 +175,26 @@ pub fn read_with(
     mapping: &ColumnMapping,
     only: &ColumnMapping,
     conditions: &[ColumnMapping],
+    centre: one_roster::Centre<'_>,
     explain: Explain<'_>,
-) -> (Applications, Findings) {
-    let (list, findings, dates) = Default::default();
+) -> Applications {
     let mut reader = Reader {
         mapping,
         only,
         conditions,
+        centre,
         explain,
-        list,
-        findings,
-        dates,
+        list: Applications::default(),
+        dates: DateOrder::default(),
     };
-    let errors = reader.read(bytes).unwrap_or_else(|errors| {
-        (reader.list, reader.findings) = Default::default();
-        vec![errors]
-    });
-    reader.list.errors = sheets::joined(errors);
-    reader
-        .findings
-        .statuses
-        .retain(|_, status| !status.adverse.is_empty());
-    reader
-        .findings
-        .warnings
-        .extend(reader.list.decimal_applications());
-    (reader.list, reader.findings)
+    let (mut list, errors) = match reader.read(bytes) {
+        Ok(errors) => (reader.list, errors),
+        Err(errors) => (Applications::default(), vec![errors]),
+    };
+    list.errors = sheets::joined(errors);
+    list.statuses.retain(|_, status| !status.adverse.is_empty());
+    list.warnings.extend(list.decimal_applications());
+    list
 }
 
 /// Returns whether a cell says "none" in one of the usual ways, such as `NA` or a dash.
@@ -211,10 +202,18 @@ pub fn is_nothing(cell: &str) -> bool {
     needs::is_nothing(cell)
 }
 
-/// Returns the code of the language that a cell names, an empty string if it says "none", and `None` for any other
-/// value.
+/// Returns the code of the language that a cell names, or an empty string if it is empty or says "none". Returns `None`
+/// for other values, such as `Semi-English`: schools have mediums in which no paper is written.
 pub fn medium(cell: &str) -> Option<String> {
-    choices::medium(cell)
+    if is_nothing(cell) {
+        return Some(String::new());
+    }
+    let words = compared(cell);
+    let name = words.trim_end_matches("medium").trim_end_matches("माध्यम");
+    // Only lower case counts as a language code, because `Eng` is an abbreviation of a name.
+    let is_code = (2..=3).contains(&cell.len()) && cell.bytes().all(|byte| byte.is_ascii_lowercase());
+    let known = Language::named(name).map(|language| language.code);
+    known.or(is_code.then_some(cell)).map(str::to_owned)
 }
 
 /// Parses a cell of [`Field::Needs`].
@@ -273,7 +272,10 @@ impl Reader<'_> {
     /// Reads all sheets, and returns the row errors of each. A fault in any header refuses the whole file.
     fn read(&mut self, bytes: &[u8]) -> Result<Vec<ImportErrors>, ImportErrors> {
         let source = Source::new(bytes)?;
-        let mut sheets = KIND.open(&source, self.mapping)?;
+        let mut sheets = match one_roster::open(bytes) {
+            Some(export) => one_roster::applicants(&export, self.centre)?.into(),
+            None => KIND.open(&source, self.mapping)?,
+        };
         sheets.check_mapping(self.mapping, "--column")?;
         sheets.check_mapping(self.only, "--only")?;
         self.list.other_sheets = sheets.others;
@@ -282,7 +284,7 @@ impl Reader<'_> {
             .map(|table| self.read_sheet(table, sheets.rest.take()))
             .collect::<Result<_, _>>()?;
         if self.list.rows.is_empty() && errors.iter().all(ImportErrors::is_empty) {
-            let problem = match self.findings.filtered {
+            let problem = match self.list.filtered {
                 0 => Problem::Empty,
                 _ => Problem::Message(
                     "no row has the values that were asked for; copy them from the file".into(),
@@ -334,13 +336,13 @@ impl Reader<'_> {
         for (place, cell) in header.row.cells.iter().enumerate() {
             if header.skipped().any(|own| own == cell) && words(cell).iter().any(is_disability) {
                 self.list.passed_over.retain(|own| own != cell);
-                self.findings.warnings.push(format!(
+                self.list.warnings.push(format!(
                     "`{cell}` is not read, so it gives nobody extra time; if it says who has a disability, add --column \"{}=disability\"",
                     header.quoted(place)
                 ));
             }
         }
-        self.findings.warnings.dedup();
+        self.list.warnings.dedup();
     }
 
     /// Refuses the ambiguous dates of the sheet just read, if its other dates have the month first. Otherwise warns if
@@ -349,7 +351,7 @@ impl Reader<'_> {
     fn doubt_dates(&mut self, header: Option<String>, errors: &mut ImportErrors) {
         let dates = std::mem::take(&mut self.dates);
         let Some(header) = header.filter(|_| dates.shows_month_first()) else {
-            self.findings.warnings.extend(dates.was_swapped_on_opening().then(|| format!(
+            self.list.warnings.extend(dates.was_swapped_on_opening().then(|| format!(
                 "the spreadsheet program may have swapped day and month of birth in {}, because it left every date after the 12th as text; \
                  compare one with its application, or import the site's own export",
                 lines_in_words(&dates.ambiguous)
@@ -393,7 +395,7 @@ impl Reader<'_> {
             }
             // Do not filter out a row that is too wide, because its cells may have shifted. It is refused below.
             if !filter.takes(row) && columns.layout.overflow(row).is_none() {
-                self.findings.filtered += 1;
+                self.list.filtered += 1;
                 continue;
             }
             if !row.check(errors, |place| columns.layout.name_at(place)) {
@@ -412,7 +414,7 @@ impl Reader<'_> {
                 errors.add(row.line, column, problem);
             }
             if faults.is_empty() {
-                filter.watch(row, &mut self.findings.statuses);
+                filter.watch(row, &mut self.list.statuses);
                 self.list.rows.push(ApplicationRow {
                     line: row.line,
                     sheet: self.list.sheets.len(),

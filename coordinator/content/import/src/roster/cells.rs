@@ -1,11 +1,6 @@
-//! Parses and validates a roster's cells, independently of the file format.
+//! Parses and validates a list's cells, independently of the file format.
 
-use std::collections::BTreeMap;
-
-use protocol::{
-    ids::{CandidateId, DistrictId},
-    roster::normal_access_code,
-};
+use protocol::{ids::CandidateId, roster::normal_access_code};
 use qti::marks::Marks;
 use rust_decimal::{Decimal, prelude::ToPrimitive};
 
@@ -16,7 +11,7 @@ use crate::{
 };
 
 pub(super) const NAME_CHARS_MAX: usize = 100;
-/// The maximum length of a roll number, a batch, a slot, a hall and a seat.
+/// The maximum length of a roll number, a batch, a hall and a seat.
 pub(super) const SHORT_CHARS_MAX: usize = 40;
 /// The maximum length of a venue's name.
 pub(super) const CENTRE_CHARS_MAX: usize = 200;
@@ -24,10 +19,6 @@ pub(super) const CENTRE_CHARS_MAX: usize = 200;
 const EXTRA_MINUTES_MAX: u32 = 60;
 /// The minimum extra minutes per hour for candidates with disabilities.
 const DISABILITY_MINUTES_MIN: u32 = 20;
-const DISTRICTS_NAMED_MAX: usize = 8;
-
-/// Each district's original name and id, keyed by its name in lower case.
-pub(super) type Districts<'a> = BTreeMap<String, (&'a str, DistrictId)>;
 
 /// The faults of a row, each with the name of its column.
 pub(super) type Faults = Vec<(&'static str, Problem)>;
@@ -77,43 +68,6 @@ pub(super) fn name(column: &'static str, cell: &str, faults: &mut Faults) -> Str
         faults.push((column, Problem::LostLetters));
     }
     name
-}
-
-/// Returns the candidate's number and district, if the row has no faults.
-pub(super) fn faultless(
-    number: Option<CandidateId>,
-    district: Option<DistrictId>,
-    faults: &Faults,
-) -> Option<(CandidateId, DistrictId)> {
-    number.zip(district).filter(|_| faults.is_empty())
-}
-
-/// Looks up a district by its name, ignoring case.
-pub(super) fn district(cell: &str, districts: &Districts<'_>, faults: &mut Faults) -> Option<DistrictId> {
-    let cell = spreadsheet::read(cell.trim());
-    if cell.is_empty() {
-        let advice = "write the district into every row; a CSV file keeps only the first of merged cells";
-        faults.push(("district", Problem::EmptyCell(advice)));
-        return None;
-    }
-    let district = districts.get(&cell.to_lowercase()).map(|(_, id)| *id);
-    if district.is_none() {
-        let problem = Problem::UnknownDistrict {
-            given: excerpt(cell),
-            known: known(districts),
-        };
-        faults.push(("district", problem));
-    }
-    district
-}
-
-pub(super) fn known(districts: &Districts<'_>) -> String {
-    let names = districts.values().map(|(name, _)| *name);
-    let mut known: Vec<&str> = names.take(DISTRICTS_NAMED_MAX).collect();
-    if districts.len() > DISTRICTS_NAMED_MAX {
-        known.push("…");
-    }
-    known.join(", ")
 }
 
 pub(super) fn yes(column: &'static str, cell: &str, faults: &mut Faults) -> bool {

@@ -52,7 +52,7 @@ const CALLED: [(Need, &[&str]); 5] = [
 ];
 
 /// The ways in which people write "none". A hyphen is normalised to the empty string.
-pub(super) const NOTHING: [&str; 10] = [
+const NOTHING: [&str; 10] = [
     "",
     "–",
     "no",
@@ -103,66 +103,49 @@ pub(super) fn listed(cell: &str, extra_permille: u16, faults: &mut Faults) -> Ne
     needs
 }
 
-/// Returns the needs of a row. `cell` returns a column's value, or `None` if the file lacks that column. A need that no
-/// column covers keeps its registered state from `held`.
-pub(super) fn of_row<'a>(
-    cell: impl Fn(&str) -> Option<&'a str>,
-    held: Needs,
-    extra_permille: u16,
-    faults: &mut Faults,
-) -> Needs {
-    let list = cell("needs");
-    let mut needs = list.map_or(held, |list| listed(list, extra_permille, faults));
-    for (need, _) in CALLED {
-        let Some(said) = cell(need.name()) else { continue };
-        if !is_nothing(said) && cells::yes(need.name(), said, faults) {
-            needs.insert(need);
-        } else if list.is_none() {
-            needs.remove(&need);
-        } else if needs.contains(&need) && !said.is_empty() {
-            let expected = "what the column needs says; correct one of the two";
-            faults.push((need.name(), Problem::not_a(said, expected)));
-        }
+/// Parses a cell of the column `needs`, or of the yes/no column of one need.
+pub(super) fn of_cell(column: &'static str, cell: &str, extra_permille: u16, faults: &mut Faults) -> Needs {
+    match CALLED.iter().find(|(need, _)| need.name() == column) {
+        Some((need, _)) if !is_nothing(cell) && cells::yes(column, cell, faults) => [*need].into(),
+        Some(_) => Needs::new(),
+        None => listed(cell, extra_permille, faults),
     }
-    needs
 }
 
 #[cfg(test)]
 mod tests {
-    use protocol::{ids::DistrictId, needs};
+    use crate::{
+        mapping::ColumnMapping,
+        roster::applications::{Field, read},
+    };
 
-    use super::Need;
-    use crate::roster::{RosterRow, changes};
-
-    /// Imports a row with these extra `columns` and `cells`, for a candidate registered with the need `Reader`. Returns
-    /// the resulting needs, or the error.
+    /// Reads a row with these further `columns` and `cells`. Returns its needs, or the error.
     fn after(columns: &str, cells: &str) -> String {
-        let registered = |number| {
-            Some(RosterRow {
-                needs: [Need::Reader].into(),
-                ..RosterRow::new(0, number, "Asha".into(), DistrictId(1))
-            })
-        };
-        let file = format!("number,name,{columns}\n1,Asha,{cells}\n");
-        let (rows, errors) = changes(file.as_bytes(), &[].into(), &registered);
-        errors
-            .first()
-            .map_or_else(|| needs::listed(&rows[0].needs), ToString::to_string)
+        let (file, none) = (
+            format!("number,name,{columns}\n1,Asha,{cells}\n"),
+            ColumnMapping::default(),
+        );
+        let list = read(file.as_bytes(), &none, &none);
+        if let Some(error) = list.errors.first() {
+            return error.to_string();
+        }
+        let cells = list.sheets[0].columns.iter().zip(list.rows[0].cells());
+        let needs = cells.filter(|(column, cell)| column.field == Field::Needs && !cell.is_empty());
+        needs.map(|(_, cell)| cell).collect::<Vec<_>>().join(", ")
     }
 
     #[test]
     fn needs_are_read_as_offices_write_them() {
         for (columns, cells, needs) in [
-            ("roll", "R-1", "reader"),
             ("needs", "", ""),
             ("needs", "N/A", ""),
             ("Special Needs", "\"Large-print, Writer,\"", "scribe, letters"),
             ("सवलती", "लेखनिक व मोठी अक्षरे", "scribe, letters"),
             ("सुविधाएँ", "स्क्रीन रीडर और बड़े अक्षर", "letters, reader"),
             ("needs,दिव्यांग", "Extra time & scribe,होय", "scribe"),
-            ("Scribe (Y/N),High contrast", "Y,-", "scribe, reader"),
+            ("Scribe (Y/N),High contrast", "Y,-", "scribe"),
             ("श्रुतलेखक,वाचक", "हाँ,नहीं", "scribe"),
-            ("needs,scribe,letters", "letters,yes,", "scribe, letters"),
+            ("needs,scribe,letters", "letters,yes,", "letters, scribe"),
         ] {
             assert_eq!(after(columns, cells), needs, "{columns}: {cells}");
         }
@@ -175,7 +158,6 @@ mod tests {
             ("needs", "no scribe", "`no scribe` is not a need"),
             ("needs", "extra time", "write the minutes"),
             ("scribe", "Ravi", "`Ravi` is not yes or no"),
-            ("needs,scribe", "scribe,no", "correct one of the two"),
         ] {
             let said = after(columns, cells);
             assert!(said.contains(fault), "{said}");

@@ -1,23 +1,15 @@
 //! Reads a OneRoster zip of CSV files, version 1.1 or 1.2 (1EdTech's rostering standard), as school systems export it.
+//! It becomes a table of applicants, which [`super::applications`] reads like any other.
 //!
-//! The candidates are the enabled users with the role `teacher`, given by `role` in `users.csv` (1.1) or by `roles.csv`
-//! (1.2). The candidate number is `identifier`, and the roll number `username`. If `identifier` is empty, `username` is
-//! the candidate number. The district is the nearest organisation at or above the user's own in `orgs.csv` that has a
-//! district's name. The extension column `metadata.extraMinutesPerHour` of `users.csv` gives extra time. Headers are
-//! case-insensitive. The column `password` is never read.
+//! The applicants are the enabled users with the role `teacher`, given by `role` in `users.csv` (1.1) or by `roles.csv`
+//! (1.2). Headers are case-insensitive. The column `password` is never read.
 
-use std::collections::{HashMap, HashSet};
+use std::{collections::HashMap, iter};
 
-use protocol::ids::DistrictId;
 use qti::archive::Archive;
 
-use super::{
-    Place, Reading, Registered, RosterRow,
-    cells::{self, Districts, Faults, SHORT_CHARS_MAX},
-    needs,
-};
 use crate::{
-    fault::{ImportErrors, Problem, excerpt},
+    fault::{ImportErrors, Problem},
     tables::table::{self, Row, Table},
 };
 
@@ -26,9 +18,15 @@ const ORGS: &str = "orgs.csv";
 const ROLES: &str = "roles.csv";
 const MANIFEST: &str = "manifest.csv";
 const TEACHER: &str = "teacher";
-/// The extension column for extra time, in lower case.
-const EXTRA: &str = "metadata.extraminutesperhour";
-const NEEDS: &str = "metadata.needs";
+
+/// The columns of `users.csv` that are taken as they are, in lower case, each with its name in a list of applicants.
+const COPIED: [(&str, &str); 5] = [
+    ("givenname", "first_name"),
+    ("middlename", "middle_name"),
+    ("familyname", "last_name"),
+    ("metadata.extraminutesperhour", "extra_minutes_per_hour"),
+    ("metadata.needs", "needs"),
+];
 
 /// The maximum number of rows in one file of the zip. `users.csv` lists everybody in the state's schools, including
 /// pupils.
@@ -36,6 +34,15 @@ const ROWS_MAX: usize = 500_000;
 
 /// The maximum number of organisations that are followed upwards in search of a district.
 const ORGS_DEEP: usize = 16;
+
+/// What the reader must know of the centre.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Centre<'a> {
+    /// The date, such as `2027-01-31`, which decides whose role has ended. If it is empty, no role has ended.
+    pub today: &'a str,
+    /// The names of the districts.
+    pub districts: &'a [&'a str],
+}
 
 /// One CSV file of the zip, with its column indices by lower-case header.
 struct Sheet {
@@ -48,12 +55,20 @@ struct Orgs(HashMap<String, Org>);
 
 struct Org {
     name: String,
+    /// Whether one of the centre's districts has its name.
+    is_known: bool,
+    /// Whether its `type` is `district`.
+    is_district: bool,
     parent: String,
 }
 
-/// Returns whether `archive` is a OneRoster export.
-pub(super) fn is_one(archive: &Archive) -> bool {
-    held(archive, USERS).is_some()
+/// Unpacks `bytes` if they are a OneRoster export.
+pub(super) fn open(bytes: &[u8]) -> Option<Archive> {
+    if !Archive::is_one(bytes) || table::is_workbook(bytes) {
+        return None;
+    }
+    let archive = table::open(bytes, ROWS_MAX).ok()?;
+    held(&archive, USERS).is_some().then_some(archive)
 }
 
 /// Returns the file `name` from the zip. It may be in a subfolder, in case the folder was zipped rather than its files.
@@ -72,78 +87,52 @@ fn has_only_changes(archive: &Archive) -> bool {
     lines.any(|line| line == "file.users,delta")
 }
 
-pub(super) fn read(archive: &Archive, reading: &mut Reading<'_>) -> Result<(), ImportErrors> {
+/// Returns the table of applicants, with its header. Each row keeps the number of its line in `users.csv`.
+pub(super) fn applicants(archive: &Archive, centre: Centre<'_>) -> Result<Table, ImportErrors> {
     if has_only_changes(archive) {
         return Err(ImportErrors::only(0, &Problem::OnlyChanges));
     }
-    let users = Sheet::of(archive, USERS)?;
-    let orgs = Orgs::of(&Sheet::of(archive, ORGS)?);
+    let mut users = Sheet::of(archive, USERS)?;
+    let orgs = Orgs::of(&Sheet::of(archive, ORGS)?, centre.districts);
     // Version 1.2 has a file for roles, and 1.1 has a column.
     let teachers = match held(archive, ROLES) {
-        Some(_) => Some(teachers(&Sheet::of(archive, ROLES)?, &reading.today)),
+        Some(_) => Some(teachers(&Sheet::of(archive, ROLES)?, centre.today)),
         None => None,
     };
-    reading.errors = users.table.errors.clone();
-    for row in users.rows() {
-        if !row.check(&mut reading.errors, |_| Some("")) {
-            continue;
-        }
+    let is_applicant = |row: &&Row| {
         let is_teacher = match &teachers {
             Some(teachers) => teachers.contains_key(users.cell(row, "sourcedid")),
             None => users.cell(row, "role").eq_ignore_ascii_case(TEACHER),
         };
-        let is_enabled = users.cell(row, "enableduser").eq_ignore_ascii_case("true");
-        if !is_teacher || !is_enabled || is_deleted(&users, row) {
-            continue;
-        }
+        is_teacher && users.cell(row, "enableduser").eq_ignore_ascii_case("true") && !is_deleted(&users, row)
+    };
+    let copied = COPIED.iter().filter(|(own, _)| users.columns.contains_key(*own));
+    let (copied, names): (Vec<&str>, Vec<&str>) = copied.copied().unzip();
+    let names = ["application", "roll"]
+        .into_iter()
+        .chain(names)
+        .chain(["district"]);
+    let header = Row {
+        line: 1,
+        cells: names.map(str::to_owned).collect(),
+        ..Row::default()
+    };
+    let rows = users.rows().filter(is_applicant).map(|row| {
+        let numbers = match users.cell(row, "identifier") {
+            "" => ["username", "identifier"],
+            _ => ["identifier", "username"],
+        };
+        let mut applicant = users.select(row, numbers.iter().chain(&copied).copied());
         let org = org_of(&users, row, teachers.as_ref());
-        let mut faults = Faults::new();
-        let district = orgs.district(&org, &reading.districts);
-        let candidate = candidate(&users, row, district, reading.registered, &mut faults);
-        reading.take(row.line, candidate, &faults);
+        applicant.cells.push(orgs.district(&org));
+        applicant
+    });
+    let rows: Vec<Row> = iter::once(header).chain(rows).collect();
+    if rows.len() == 1 && users.table.errors.is_empty() {
+        return Err(ImportErrors::only(0, &Problem::NoTeachers));
     }
-    reading.check_empty(1);
-    Ok(())
-}
-
-fn candidate(
-    users: &Sheet,
-    row: &Row,
-    district: Result<DistrictId, Problem>,
-    registered: &Registered<'_>,
-    faults: &mut Faults,
-) -> Option<RosterRow> {
-    let (identifier, username) = (users.cell(row, "identifier"), users.cell(row, "username"));
-    let (column, number, roll) = match identifier {
-        "" => ("username", username, ""),
-        _ => ("identifier", identifier, username),
-    };
-    let number = cells::number(column, number, faults);
-    let name = ["givenname", "middlename", "familyname"].map(|part| users.cell(row, part));
-    let name = cells::name("givenName", name.join(" ").trim(), faults);
-    let roll = cells::one_line("username", roll, SHORT_CHARS_MAX, faults);
-    let held = number.and_then(registered);
-    let extra_permille = match (users.columns.contains_key(EXTRA), &held) {
-        (false, Some(held)) => held.extra_permille,
-        _ => cells::extra(users.cell(row, EXTRA), false, faults),
-    };
-    let needs = match (users.columns.contains_key(NEEDS), &held) {
-        (false, Some(held)) => held.needs.clone(),
-        _ => needs::listed(users.cell(row, NEEDS), extra_permille, faults),
-    };
-    let district = district
-        .map_err(|problem| faults.push(("orgSourcedIds", problem)))
-        .ok();
-    let (number, district) = cells::faultless(number, district, faults)?;
-    Some(RosterRow {
-        roll,
-        place: Place::kept(held.as_ref(), Some(district)),
-        choices: held.as_ref().map_or_default(|held| held.choices.clone()),
-        batch: held.map_or_default(|held| held.batch),
-        extra_permille,
-        needs,
-        ..RosterRow::new(row.line, number, name, district)
-    })
+    users.table.rows = rows;
+    Ok(users.table)
 }
 
 /// Maps each teacher's id to the organisation of that role, preferring the primary role. Roles that ended before
@@ -223,15 +212,38 @@ impl Sheet {
     fn cell<'a>(&self, row: &'a Row, column: &str) -> &'a str {
         self.columns.get(column).map_or("", |place| row.cell(*place))
     }
+
+    /// Returns a row that has only the cells of `columns`, and their faults.
+    fn select<'a>(&self, row: &Row, columns: impl Iterator<Item = &'a str>) -> Row {
+        let mut selected = Row {
+            line: row.line,
+            ..Row::default()
+        };
+        for (index, column) in columns.enumerate() {
+            let faults = row
+                .faults
+                .iter()
+                .filter(|(own, _)| self.columns.get(column) == Some(own));
+            selected
+                .faults
+                .extend(faults.map(|(_, problem)| (index, problem.clone())));
+            selected.cells.push(self.cell(row, column).to_owned());
+        }
+        selected
+    }
 }
 
 // === impl Orgs ===
 
 impl Orgs {
-    fn of(sheet: &Sheet) -> Self {
+    fn of(sheet: &Sheet, districts: &[&str]) -> Self {
+        let districts: Vec<String> = districts.iter().map(|name| name.to_lowercase()).collect();
         let org = |row| {
+            let name = sheet.cell(row, "name");
             let org = Org {
-                name: sheet.cell(row, "name").to_owned(),
+                name: name.to_owned(),
+                is_known: districts.contains(&name.to_lowercase()),
+                is_district: sheet.cell(row, "type").eq_ignore_ascii_case("district"),
                 parent: sheet.cell(row, "parentsourcedid").to_owned(),
             };
             (sheet.cell(row, "sourcedid").to_owned(), org)
@@ -239,23 +251,18 @@ impl Orgs {
         Self(sheet.rows().map(org).collect())
     }
 
-    fn district(&self, id: &str, districts: &Districts<'_>) -> Result<DistrictId, Problem> {
-        let mut at = id;
-        let mut passed = HashSet::new();
-        while let Some(org) = self
-            .0
-            .get(at)
-            .filter(|_| passed.len() < ORGS_DEEP && passed.insert(at))
-        {
-            if let Some((_, district)) = districts.get(&org.name.to_lowercase()) {
-                return Ok(*district);
-            }
-            at = &org.parent;
+    /// Returns the name of the nearest organisation at or above `id` that is one of the centre's districts. Without
+    /// one, it returns a name that the import then asks about: that of OneRoster's district, or else the organisation's own.
+    fn district(&self, id: &str) -> String {
+        let upwards = || iter::successors(self.0.get(id), |org| self.0.get(&org.parent)).take(ORGS_DEEP);
+        if let Some(org) = upwards().find(|org| org.is_known) {
+            return org.name.clone();
         }
-        let given = self.0.get(id).map_or(id, |org| org.name.as_str());
-        Err(Problem::NoDistrictAbove {
-            given: excerpt(given),
-            known: cells::known(districts),
-        })
+        let unknown = upwards().find(|org| org.is_district).or(self.0.get(id));
+        // These signs would separate several districts.
+        unknown.map_or(id, |org| &org.name).replace([',', ';'], "")
     }
 }
+
+#[cfg(test)]
+mod tests;

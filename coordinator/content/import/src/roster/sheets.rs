@@ -51,6 +51,16 @@ impl Kind {
     }
 }
 
+impl From<Table> for Sheets<'_> {
+    fn from(table: Table) -> Self {
+        Self {
+            tables: vec![table],
+            rest: None,
+            others: Vec::new(),
+        }
+    }
+}
+
 impl Sheets<'_> {
     /// Refuses a mapping that names a column which no sheet has. `flag` is the command-line option for the error
     /// message.

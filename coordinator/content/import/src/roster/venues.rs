@@ -46,7 +46,7 @@ const LOCALITY: [Usual; 1] = [(
     ],
 )];
 
-/// Synonyms in addition to a roster's. If a word is in both lists, this one wins.
+/// Synonyms in addition to [`SYNONYMS`]. If a word is in both lists, this one wins.
 const MORE_SYNONYMS: &[Synonyms] = &[
     ("centre", "school college institute शाळा शाळे विद्यालय"),
     ("address", "पत्ता पता"),
@@ -104,6 +104,8 @@ pub struct Halls {
     pub passed_over: Vec<String>,
     /// Whether any sheet has the column `accessible`.
     pub says_accessible: bool,
+    /// The lines that were skipped as totals of the rows above them.
+    pub sums: Vec<u64>,
 }
 
 /// One hall. An empty district or venue is copied from the row above, because merged cells are saved that way in a CSV
@@ -141,23 +143,20 @@ struct Reader {
     /// For each hall, the total seats of all halls before it.
     seats_before: Vec<u64>,
     seats: u64,
-    /// The lines that were skipped as totals.
-    sums: Vec<u64>,
 }
 
 /// Reads a table of halls from CSV or a workbook.
 pub fn read(bytes: &[u8], mapping: &ColumnMapping) -> Halls {
-    read_with(bytes, mapping, None, &mut |_, _, _| None).0
+    read_with(bytes, mapping, None, &mut |_, _, _| None)
 }
 
-/// Like [`read`], but `district` is the default for rows that name none. Also returns the lines that were skipped as
-/// totals of the rows above them.
+/// Like [`read`], but `district` is the default for rows that name none.
 pub fn read_with(
     bytes: &[u8],
     mapping: &ColumnMapping,
     district: Option<&str>,
     explain: Explain<'_>,
-) -> (Halls, Vec<u64>) {
+) -> Halls {
     let mut reader = Reader::default();
     let errors = reader
         .read(bytes, mapping, district, explain)
@@ -166,7 +165,7 @@ pub fn read_with(
             vec![errors]
         });
     reader.halls.errors = condensed(sheets::joined(errors), reader.halls.rows.len());
-    (reader.halls, reader.sums)
+    reader.halls
 }
 
 impl Reader {
@@ -277,7 +276,7 @@ impl Reader {
         let is_sum = label.last().is_some_and(is_total)
             || (is_bare && (adds_several || (names_above && first.is_some())));
         if is_sum && first.is_some() {
-            self.sums.push(row.line);
+            self.halls.sums.push(row.line);
         } else if is_sum {
             let problem = "looks like a total, but the rows above do not add up to it; delete the row, or correct its name";
             errors.add(row.line, "", &Problem::Message(problem.into()));

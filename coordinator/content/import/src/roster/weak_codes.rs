@@ -88,15 +88,11 @@ fn is_patterned(code: &Code) -> bool {
 mod tests {
     use protocol::{
         hash::Hash,
-        ids::DistrictId,
         roster::{access_code, normal_access_code},
     };
 
     use super::*;
-    use crate::{
-        mapping::ColumnMapping,
-        roster::{self, applications},
-    };
+    use crate::{mapping::ColumnMapping, roster::applications};
 
     fn random(seed: u32) -> String {
         let hash = Hash::blake3(&seed.to_be_bytes());
@@ -142,23 +138,14 @@ mod tests {
     }
 
     #[test]
-    fn a_roster_and_a_list_of_applicants_get_the_same_warning() {
+    fn a_list_that_gives_two_people_one_code_gets_a_warning() {
         let file = format!(
             "number,name,district,access_code\n1,A,pune,{0}\n2,B,pune,\n3,C,pune,{0}\n",
             random(1)
         );
-        let districts = [("pune".to_owned(), DistrictId(1))].into();
-        let said = roster::read(file.as_bytes(), &districts, &|_| None, "").weak_codes();
-        assert!(
-            said.as_ref()
-                .unwrap()
-                .contains("another person's (first in line 4)")
-        );
         let none = ColumnMapping::default();
-        assert_eq!(
-            applications::read(file.as_bytes(), &none, &none).weak_codes(),
-            said
-        );
+        let said = applications::read(file.as_bytes(), &none, &none).weak_codes();
+        assert!(said.unwrap().contains("another person's (first in line 4)"));
     }
 
     #[test]

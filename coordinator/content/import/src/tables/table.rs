@@ -244,9 +244,13 @@ pub(crate) fn read_sheets(
     Ok((vec![read(bytes, rows_max, is_header)?], Vec::new()))
 }
 
+pub(crate) fn is_workbook(bytes: &[u8]) -> bool {
+    Archive::lists(bytes, workbook::WORKBOOK)
+}
+
 /// Opens a workbook, or another archive that may contain a table. Only a workbook's size limit grows with `rows_max`.
 pub(crate) fn open(bytes: &[u8], rows_max: usize) -> Result<Archive, ImportErrors> {
-    let is_workbook = Archive::lists(bytes, workbook::WORKBOOK);
+    let is_workbook = is_workbook(bytes);
     let mut limits = ArchiveLimits::default();
     if is_workbook {
         limits.bytes = (rows_max * ROW_BYTES).clamp(limits.bytes, UNPACKED_BYTES_MAX);

@@ -412,9 +412,7 @@ impl Plan {
                 .any(|change| PLACE.contains(&change.field.as_str()));
         (entry.is_new, entry.is_removed, entry.outdates_card) =
             (checked.is_new, checked.is_removed, checked.outdates_card);
-        // A centre of version 0.5.0 sends the label only at the end of the seat's text.
-        let older = || Some(checked.seat.as_deref()?.rsplit_once("seat ")?.1);
-        entry.seat_label = checked.seat_label.as_deref().or_else(older).map(Into::into);
+        entry.seat_label = checked.seat_label.map(Into::into);
         (entry.stay, entry.seat, entry.seat_holders) =
             (checked.stay, checked.seat.map(Into::into), checked.seat_holders);
         entry.keeps_correction = checked.keeps_correction;

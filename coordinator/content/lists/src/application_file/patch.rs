@@ -9,7 +9,6 @@ use ops_api::SittingRow;
 use protocol::ids::{DistrictId, SittingId};
 
 use super::{ApplicationFile, interpretation::Meant};
-use crate::roster_file::district_name;
 
 /// A column's name, and the problem found in it.
 pub(super) type Fault = (&'static str, String);
@@ -110,11 +109,11 @@ impl ApplicationFile {
         let mut found: Vec<_> = planned
             .filter(|row| fold(&row.title) == title || fold(&row.label) == title)
             .collect();
-        if let Some(name) = district
-            .and_then(|id| district_name(&self.known.districts, id))
+        if let Some(district) = district
+            .and_then(|id| self.known.districts.iter().find(|row| row.id == id.0))
             .filter(|_| found.len() > 1)
         {
-            found.retain(|row| row.districts.iter().any(|own| own == name));
+            found.retain(|row| row.districts.contains(&district.name));
         }
         match found[..] {
             [one] => Ok(SittingId(one.id)),

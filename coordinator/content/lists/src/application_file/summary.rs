@@ -46,7 +46,7 @@ pub struct ExamSummary {
     pub examples: Vec<ChangedEntry>,
     /// The people in the file who were removed from this exam, and remain removed.
     pub removed: NamedCandidates,
-    /// The number of people whose name in the file is spelt differently from that in another exam or in the roster.
+    /// The number of people whose name in the file is spelt differently from that in another exam.
     pub other_names: usize,
     /// The first 50 differently spelt names.
     pub other_name_examples: Vec<OtherName>,
@@ -74,6 +74,6 @@ pub struct OtherName {
     pub number: CandidateId,
     /// The name as the file spells it.
     pub name: String,
-    /// The name as another exam or the roster spells it.
+    /// The name as another exam spells it.
     pub other: String,
 }

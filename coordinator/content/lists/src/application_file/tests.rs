@@ -464,3 +464,27 @@ fn a_second_application_for_the_same_exam_is_named_once_and_imported() {
     );
     assert!(twice(&[first, &second.replace("1988", "1989")].concat()).is_empty());
 }
+
+#[test]
+fn the_teachers_of_a_one_roster_zip_become_applicants() {
+    let zip = include_bytes!("../../../import/clerk-files/rosters/oneroster-ended-role.zip");
+    let centre = Fake::default();
+    let options = Options {
+        exams: vec!["tet-1".into()],
+        today: "2026-12-21".into(),
+        ..Options::default()
+    };
+    let read = |known| ApplicationFile::read(zip, known, options.clone()).unwrap();
+    assert_eq!(centre.import(read(centre.known())).summary.people, 2);
+    let second = centre.get("tet-1", 102).unwrap();
+    assert_eq!(
+        [&second.application, &second.name, &second.roll],
+        ["270203", "Sunita More", "user3"]
+    );
+    let mut without_pune = centre.known();
+    without_pune.districts.remove(0);
+    let mut file = read(without_pune);
+    assert_eq!(file.questions.len(), 1);
+    file.answer(["Pune=Mumbai".parse().unwrap()]).unwrap();
+    assert!(file.questions.is_empty() && file.errors.is_empty());
+}

@@ -1,5 +1,4 @@
 use proptest::{prelude::*, test_runner::RngSeed};
-use protocol::ids::DistrictId;
 
 use super::*;
 use crate::{beside, csv::Imported};
@@ -41,27 +40,28 @@ const PAPER: [(&str, &str); 15] = [
     ),
 ];
 
-const ROSTER: [(&str, &str); 9] = [
+const APPLICANTS: [(&str, &str); 10] = [
+    ("number", "Candidate ID"),
     (
-        "number",
-        "Registration No.|regno|Application ID|Hall Ticket Number|Candidate ID|नोंदणी क्रमांक|Admit card no",
+        "application",
+        "Registration No.|regno|Application ID|Hall Ticket Number|नोंदणी क्रमांक|Admit card no",
     ),
     (
         "name",
         "Name of Teacher|Student Name|शिक्षकाचे नाव|Applicant’s Full Name|विद्यार्थ्याचे नाव|अभ्यर्थी का नाम|Name (as per Aadhaar)",
     ),
     ("district", "Dist.|जिल्ह्याचे नाव|Exam District"),
-    ("centre", "Name of Examination Center|परीक्षा केंद्र"),
+    ("venue", "Name of Examination Center|परीक्षा केंद्र"),
     ("disability", "PwD|PwBD (Yes/No)|Person with Disability"),
     ("medium", "Medium of Exam|माध्यम"),
     ("electives", "Elective|Optional Subjects"),
     (
         "skip",
-        "Father's Name|School Name|Name of the School|Name (Mother)|वडिलांचे नाव|शाळेचे नाव|E-mail ID|D.O.B.|Sr. No.|अ.क्र.|Subject|UDISE code",
+        "Father's Name|School Name|Name of the School|वडिलांचे नाव|शाळेचे नाव|E-mail ID|Sr. No.|अ.क्र.|UDISE code",
     ),
     (
         "?",
-        "No.|ID|Exam Name|User Name|Scribe Name|School District|School Medium|Disability Category|Centre Code|Teacher/School Name|No. of Students",
+        "No.|ID|User Name|Scribe Name|School District|School Medium|Disability Category|Centre Code|Teacher/School Name|No. of Students",
     ),
 ];
 
@@ -85,15 +85,15 @@ fn import(file: &str, mapping: &str) -> Result<Imported, String> {
 }
 
 fn candidates(file: &str, mapping: &str) -> String {
-    let districts = [("pune".to_owned(), DistrictId(1))].into();
-    let read = roster::read_mapped(
+    let read = roster::applications::read(
         file.as_bytes(),
-        &districts,
-        &|_| None,
-        "",
         &mapping.parse().unwrap(),
+        &ColumnMapping::default(),
     );
-    let rows = read.rows.iter().map(|row| format!("{} {}", row.number, row.name));
+    let rows = read
+        .rows
+        .iter()
+        .map(|row| row.cells().collect::<Vec<_>>().join(" "));
     rows.chain(read.errors.iter().map(ToString::to_string)).collect()
 }
 
@@ -103,7 +103,9 @@ fn headers_are_understood_by_their_words_or_not_at_all() {
     let mut wrong = Vec::new();
     for (cases, lookup) in [
         (&PAPER[..], Columns::header as Lookup),
-        (&ROSTER[..], roster::headers::of_row),
+        (&APPLICANTS[..], |row, mapping| {
+            roster::applications::KIND.header(row, mapping)
+        }),
     ] {
         for (expected, headers) in cases {
             for header in headers.split('|') {
@@ -190,16 +192,16 @@ fn a_table_has_up_to_sixteen_languages() {
 fn of_two_possible_numbers_the_person_chooses() {
     let file = "Application No,Registration No.,Father's Name,Teacher Name,District\n7,8,Ram,Asha,pune\n";
     assert!(candidates(file, "").contains("as `Application No` and as `Registration No.`"));
-    assert_eq!(candidates(file, "Application No=skip"), "8 Asha");
+    assert_eq!(candidates(file, "Application No=skip"), "8 Asha pune");
     assert!(candidates(file, "#1=roll\nCity=skip").contains("no such column"));
-    let columns = roster(file.as_bytes(), &ColumnMapping::default()).unwrap();
+    let columns = applications(file.as_bytes(), &ColumnMapping::default()).unwrap();
     assert_eq!(columns.iter().filter(|column| column.name.is_none()).count(), 2);
 }
 
 #[test]
 fn a_name_is_joined_from_all_its_parts_or_none() {
     let read = |header: &str| candidates(&format!("number,district,{header}\n1,pune,Patil,Asha,Ram\n"), "");
-    assert_eq!(read("Surname,First Name,Middle Name"), "1 Asha Ram Patil");
+    assert_eq!(read("Surname,First Name,Middle Name"), "1 pune Asha Ram Patil");
     assert!(read("Surname,Name,Father").contains("stands twice"));
     assert!(read("School,First Name,Father").contains("column last_name: the column is missing"));
 }
@@ -242,9 +244,7 @@ fn other_names_are_the_part_of_a_name_that_is_lacking_beside_a_surname() {
         ("Other Names,Name,Roll No", Some(SKIP)),
     ] {
         let table = format!("{header}\nTara,Naik,1");
-        for survey in [roster, applications] {
-            let columns = survey(table.as_bytes(), &ColumnMapping::default()).unwrap();
-            assert_eq!(columns[0].name.as_deref(), part, "{header}");
-        }
+        let columns = applications(table.as_bytes(), &ColumnMapping::default()).unwrap();
+        assert_eq!(columns[0].name.as_deref(), part, "{header}");
     }
 }

@@ -45,7 +45,7 @@ pub(super) fn of_row(row: &Cells<'_>) -> Result<BTreeSet<String>, Fault> {
     };
     let words = cell.split(|sign: char| sign.is_whitespace() || matches!(sign, ',' | ';' | '،'));
     let words = words.filter(|word| !FILLERS.contains(&compared(word).as_str()));
-    // `medium` is the roster's parser. It reads `none` as no medium and would take `all` for a language code, so refuse
+    // `medium` is the parser for applicants. It reads `none` as no medium and would take `all` for a language code, so refuse
     // both.
     let code = |word| {
         let code = medium(word).filter(|code| !code.is_empty() && code != "all");

@@ -1,6 +1,6 @@
 //! The layout of one sheet of a list of applicants, and the normalisation of a row's cells.
 
-use protocol::needs::{self as need_names, Needs};
+use protocol::needs as need_names;
 
 use super::{
     Column, Field, date,
@@ -12,7 +12,6 @@ use crate::{
     mapping::ColumnMapping,
     roster::{
         cells::{self, CENTRE_CHARS_MAX, Faults, NAME_CHARS_MAX, SHORT_CHARS_MAX},
-        columns::name_columns,
         needs,
         values::{is_yes, optional_name},
     },
@@ -27,6 +26,9 @@ const NO_KEY: &str = "the column is missing; say which it is with --column \"HEA
 
 /// The maximum length of a cell that lists districts or electives.
 const LIST_CHARS_MAX: usize = 500;
+
+/// The columns that together form a name, in order.
+pub(super) const NAME_PARTS: [&str; 3] = ["first_name", "middle_name", "last_name"];
 
 pub(super) struct Columns {
     /// Each column that is read, with its index in a row and its canonical name.
@@ -133,10 +135,7 @@ impl Columns {
                 Field::Application => application(row, *place, faults),
                 Field::Disability => if is_yes(name, cell, faults) { "yes" } else { "" }.to_owned(),
                 Field::ExtraPermille => cells::extra(&row.number(*place), has_disability, faults).to_string(),
-                Field::Needs => {
-                    let own = |wanted: &str| (wanted == *name).then_some(cell);
-                    need_names::listed(&needs::of_row(own, Needs::new(), extra, faults))
-                }
+                Field::Needs => need_names::listed(&needs::of_cell(name, cell, extra, faults)),
                 Field::DateOfBirth => date::read(name, row, *place, faults),
                 Field::AccessCode => cells::access_code(cell, faults).unwrap_or_default(),
                 Field::District | Field::Preference | Field::Electives => {
@@ -153,6 +152,35 @@ impl Columns {
         };
         self.read.iter().map(cell).collect()
     }
+}
+
+/// Returns the indices of the name columns. Next to `Surname`, a column `Name` may be the whole name or the first name,
+/// so an error asks the user to decide.
+fn name_columns(header: &Header<'_>, layout: &Layout, errors: &mut ImportErrors) -> Vec<usize> {
+    let parts: Vec<usize> = NAME_PARTS
+        .iter()
+        .filter_map(|part| layout.place_of(part))
+        .collect();
+    match (layout.place_of("name"), parts.first()) {
+        (whole, None) => return whole.into_iter().collect(),
+        (Some(whole), Some(part)) if layout.place_of("first_name").is_none() => {
+            let (whole, part) = (header.quoted(whole), header.quoted(*part));
+            let problem = format!(
+                "beside `{part}`, either `{whole}` is the first name or a part of the name stands twice; read it as the first name with --column \"{whole}=first_name\", or as the whole name with --column \"{part}=skip\""
+            );
+            errors.add(header.row.line, "name", &Problem::Message(problem));
+        }
+        (Some(whole), Some(part)) => errors.add(header.row.line, "name", &header.twice(whole, *part)),
+        (None, Some(_)) => {
+            for part in ["first_name", "last_name"]
+                .into_iter()
+                .filter(|part| layout.place_of(part).is_none())
+            {
+                errors.add(header.row.line, part, &header::missing(part));
+            }
+        }
+    }
+    parts
 }
 
 /// Normalises an application number. Leading zeros are kept, but commas that a number format inserted are removed.

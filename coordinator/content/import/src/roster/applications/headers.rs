@@ -1,5 +1,5 @@
-//! Recognises the columns of a list of applicants. The vocabulary is a roster's, extended with the words of application
-//! forms.
+//! Recognises the columns of a list of applicants. The vocabulary is that of all lists, extended with the words of
+//! application forms.
 
 use std::sync::LazyLock;
 
@@ -77,7 +77,7 @@ pub(super) const FIELDS: [(&str, Field); 30] = [
     ("seat", Field::Seat),
 ];
 
-/// Synonyms in addition to a roster's. If a word is in both lists, this one wins.
+/// Synonyms in addition to [`SYNONYMS`]. If a word is in both lists, this one wins.
 const MORE_SYNONYMS: &[Synonyms] = &[
     ("exam", "पेपर"),
     ("applied", "applying opted chosen selected"),

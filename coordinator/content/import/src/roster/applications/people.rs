@@ -4,7 +4,11 @@
 use protocol::ids::CandidateId;
 use qti::marks::Marks;
 
-use super::{columns, date, headers::VOCABULARY};
+use super::{
+    columns::{self, NAME_PARTS},
+    date,
+    headers::VOCABULARY,
+};
 use crate::{
     digits::digit,
     fault::{ImportErrors, Problem, RowError, condensed},
@@ -12,7 +16,6 @@ use crate::{
     roster::{
         Source,
         cells::{self, Faults, NAME_CHARS_MAX},
-        columns::NAME_PARTS,
         headers::EXACT,
         sheets,
         values::optional_name,

@@ -1,3 +1,4 @@
+use proptest::prelude::*;
 use rust_xlsxwriter::{ExcelDateTime, Format, Workbook};
 
 use super::*;
@@ -135,23 +136,24 @@ fn two_columns_of_one_meaning_must_be_for_different_exams() {
 }
 
 #[test]
-fn a_text_is_read_beyond_its_first_batch() {
-    let lines: Vec<String> = (0..=Batches::ROWS * 2)
-        .map(|number| format!("A{number},Asha\n"))
+fn a_text_with_ditto_marks_and_repeated_headers_is_read_beyond_its_first_batch() {
+    let header = "application,name,district\n";
+    let lines: Vec<String> = (1..=Batches::ROWS * 2)
+        .map(|number| format!("A{number},Asha,-do-\n"))
         .collect();
-    assert_eq!(
-        plainly(format!("application,name\n{}", lines.concat()).as_bytes())
-            .rows
-            .len(),
-        lines.len()
-    );
+    let list = plainly(format!("{header}A0,Om,Pune\n{}{header}B1,Ila,तदेव\n", lines.concat()).as_bytes());
+    assert_eq!((list.rows.len(), &list.errors[..]), (lines.len() + 2, &[][..]));
+    assert!(rows(&list).iter().all(|row| row.ends_with("|Pune")));
 }
 
-fn findings(file: &str, mapping: &str) -> Findings {
-    let (mapping, only) = (mapping.parse().unwrap(), ColumnMapping::default());
-    let (list, findings) = read_with(file.as_bytes(), &mapping, &only, &[], &mut |_, _, _| None);
+fn findings(file: &str, mapping: &str) -> Applications {
+    let list = read(
+        file.as_bytes(),
+        &mapping.parse().unwrap(),
+        &ColumnMapping::default(),
+    );
     assert_eq!(list.errors, []);
-    findings
+    list
 }
 
 #[test]
@@ -190,4 +192,154 @@ fn a_first_name_and_a_decimal_application_number_get_advice() {
             .contains("\"Name=first_name\"")
     );
     assert!(findings(file, "Name=first_name").warnings[0].contains("`.0` in line 2,"));
+}
+
+/// Asserts that the list has one error for each of `beginnings`, in that order.
+fn assert_errors(list: &Applications, beginnings: &[&str]) {
+    let said: Vec<String> = list.errors.iter().map(ToString::to_string).collect();
+    let begins = |(error, beginning): (&String, &&str)| error.starts_with(beginning);
+    assert!(
+        said.len() == beginnings.len() && said.iter().zip(beginnings).all(begins),
+        "{said:#?}"
+    );
+}
+
+#[test]
+fn cells_are_normalised_and_debug_shows_neither_names_nor_codes() {
+    let file = "\u{feff}number,name,extra_minutes_per_hour,access_code\r\n\
+        27001,  सुनीता   Patil ,20,abcd-efgh jkLM-npqr\r\n\r\n27002,A. Kale,,\r\n";
+    let list = plainly(file.as_bytes());
+    // 20 minutes an hour are a third, which is rounded up.
+    assert_eq!(
+        rows(&list),
+        ["27001|सुनीता Patil|334|ABCDEFGHJKLMNPQR", "27002|A. Kale|0|"]
+    );
+    assert_eq!(list.rows[1].line, 4);
+    let shown = format!("{list:?}");
+    assert!(!shown.contains("ABCD") && !shown.contains("Patil"), "{shown}");
+}
+
+#[test]
+fn each_fault_is_named_by_line_and_column_and_the_other_rows_are_read() {
+    let long = "x".repeat(101);
+    let file = format!(
+        "number,name,roll,extra_minutes_per_hour,access_code\n1,Asha,-12,,\nx,Asha,R,,\n3,,,,\n4,{long},,,\n5,Asha,,61,\n\
+         6,Asha,,,SHORT\n7,Asha,,,,surplus\n8,Asha,@SUM(A1),,\n9,\"  '=1+1\",,,\n10,Asha\n"
+    );
+    let list = plainly(file.as_bytes());
+    assert_eq!(rows(&list), ["1|Asha|-12|0|", "10|Asha||0|"]);
+    assert_errors(
+        &list,
+        &[
+            "line 3, column number: `x` is not a candidate's number",
+            "line 4, column name: is empty",
+            "line 5, column name: is too long: 101 characters, at most 100",
+            "line 6, column extra_minutes_per_hour: `61` is not a number of extra minutes",
+            "line 7, column access_code: is not an access code",
+            "line 8: the row has 6 columns, the first line names 5",
+            "line 9, column roll: begins with `@`",
+            "line 10, column name: begins with `=`",
+        ],
+    );
+    assert!(
+        !format!("{:?}", list.errors).contains("SHORT"),
+        "an access code is a secret"
+    );
+}
+
+#[test]
+fn a_header_that_cannot_be_used_is_told_why() {
+    for (file, expected) in [
+        (
+            "name,district\nAsha,Pune\n",
+            "column application: the column is missing",
+        ),
+        (
+            "number,name,district,height\n",
+            "`height` is not a column of this file",
+        ),
+        ("1,Asha,Mumbai\n", "the first line must name the columns"),
+        ("number;name;district\n", "the file is empty"),
+    ] {
+        let errors = plainly(file.as_bytes()).errors;
+        assert!(
+            errors[0].to_string().contains(expected),
+            "{file}\n  gave {errors:?}"
+        );
+    }
+}
+
+#[test]
+fn a_flood_of_faults_is_listed_up_to_its_bound() {
+    let file = format!("number,name,district\n{}", "x,Asha,Mumbai\n".repeat(10_800));
+    let errors = plainly(file.as_bytes()).errors;
+    assert_eq!(errors.len(), crate::ERRORS_MAX + 1);
+    assert!(errors.last().unwrap().problem.contains("800 more"));
+}
+
+#[test]
+fn a_disability_gives_at_least_twenty_minutes_an_hour() {
+    let list = plainly(
+        b"number,disability,extra_minutes_per_hour\n1,yes,\n2,Yes,30\n3,yes,10\n4,no,10\n5,perhaps,\n",
+    );
+    assert_eq!(rows(&list), ["1|yes|334", "2|yes|500", "4||167"]);
+    assert_errors(
+        &list,
+        &[
+            "line 4, column extra_minutes_per_hour: is less than the 20 minutes",
+            "line 6, column disability: `perhaps` is not yes or no",
+        ],
+    );
+}
+
+#[test]
+fn mediums_are_read_by_name_or_code() {
+    let read = ["उर्दू", "Marathi Medium", "ks", "NA", "Semi-English"].map(medium);
+    assert_eq!(
+        read.each_ref().map(Option::as_deref),
+        [Some("ur"), Some("mr"), Some("ks"), Some(""), None]
+    );
+}
+
+#[test]
+fn of_forty_thousand_rows_in_a_workbook_exactly_the_bad_ones_are_listed() {
+    let mut workbook = Workbook::new();
+    let sheet = workbook.add_worksheet();
+    sheet
+        .write_row(0, 0, ["number", "name", "extra_minutes_per_hour"])
+        .unwrap();
+    for row in 1..=40_000_u32 {
+        let fault = (row % 100 == 0).then_some(row / 100 % 3);
+        let name = if fault == Some(1) {
+            String::new()
+        } else {
+            format!("मीरा {row}")
+        };
+        sheet
+            .write(row, 0, if fault == Some(0) { 0 } else { 270_000 + row })
+            .unwrap();
+        sheet.write(row, 1, name).unwrap();
+        sheet
+            .write(row, 2, if fault == Some(2) { 61 } else { 20 })
+            .unwrap();
+    }
+    let list = plainly(&workbook.save_to_buffer().unwrap());
+    assert!(
+        list.errors
+            .iter()
+            .map(|error| error.line)
+            .eq((101..=40_001).step_by(100))
+    );
+    assert_eq!(
+        (list.rows.len(), &*list.errors[0].place),
+        (39_600, "Sheet \"Sheet1\", B101")
+    );
+}
+
+proptest! {
+    #[test]
+    fn no_bytes_make_the_reader_panic(bytes in proptest::collection::vec(any::<u8>(), 0..400)) {
+        plainly(&bytes);
+        plainly(&[b"number,name,district,extra_minutes_per_hour\n", &bytes[..]].concat());
+    }
 }

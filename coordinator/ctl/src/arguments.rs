@@ -24,14 +24,10 @@ use super::{
         tls::CaCommand,
         web_certificates::WebCommand,
     },
-    mark::{
-        marks::MarksCommand,
-        stored_scores::{ReportCommand, ResultCommand, ReviewCommand},
-    },
+    mark::marks::MarksCommand,
     prepare::{
         board::BoardCommand, candidates::CandidateCommand, class_tests::TestCommand, exams::ExamCommand,
-        papers::PaperCommand, registrations::RosterCommand, release::OfficerCommand,
-        sittings::SittingCommand, venues::VenueCommand,
+        papers::PaperCommand, sittings::SittingCommand, venues::VenueCommand,
     },
     publish::{
         notices::NoticeCommand,
@@ -110,24 +106,18 @@ pub(super) enum Command {
     /// Exam centres and their halls
     #[command(subcommand)]
     Venue(VenueCommand),
-    /// The roster of candidates outside all exams
-    #[command(subcommand)]
-    Roster(RosterCommand),
     /// The list of applicants, admit cards, and each candidate's details
     #[command(subcommand)]
     Candidate(CandidateCommand),
     /// Papers: check, seal and release them, and correct their keys
     #[command(subcommand)]
     Paper(PaperCommand),
-    /// Officers: two of them release papers
-    #[command(subcommand)]
-    Officer(OfficerCommand),
     /// Requests that wait for a second officer
     #[command(subcommand)]
     Approval(ApprovalCommand),
     /// Sittings: when and where an exam's candidates get a paper
     #[command(subcommand)]
-    Sitting(Either<SittingCommand, ReportCommand>),
+    Sitting(SittingCommand),
     /// The codes by which invigilators sign in, and the attendance that they took
     #[command(subcommand)]
     Hall(HallCommand),
@@ -156,12 +146,9 @@ pub(super) enum Command {
     /// Certificates that the halls' browsers trust without a warning
     #[command(subcommand)]
     Web(WebCommand),
-    /// A sitting's stored scores. They are not an exam's result
-    #[command(subcommand)]
-    Result(ResultCommand),
     /// Marking by people, and answers under review
     #[command(subcommand)]
-    Marks(Either<MarksCommand, ReviewCommand>),
+    Marks(MarksCommand),
     /// The portals, on which candidates see their answers and results
     #[command(subcommand)]
     Portal(PortalCommand),
@@ -216,18 +203,31 @@ pub(super) enum Command {
     },
 }
 
-/// The subcommands of two modules under one name.
-#[derive(Debug, Subcommand)]
-pub(super) enum Either<A: Subcommand, B: Subcommand> {
-    #[command(flatten)]
-    Own(A),
-    #[command(flatten)]
-    Other(B),
-}
+/// Commands that people may still type, each with a sentence that names its replacement.
+const REPLACED: [(&str, &str); 3] = [
+    (
+        "roster",
+        "Instead of `roster`, import an exam's applicants: parikshactl candidate import FILE --exam EXAM",
+    ),
+    (
+        "result",
+        "Instead of `result`, use `parikshactl exam results`. `parikshactl sitting export` writes stored scores.",
+    ),
+    (
+        "officer",
+        "Instead of `officer`, use `parikshactl account`. `account activate NAME --officer-token FILE` takes an officer's secret.",
+    ),
+];
 
-/// If `error` means that a name was given instead of a sitting's or a candidate's number, returns advice on finding the
-/// number.
+/// Returns advice if `error` is about a replaced command, or about a name that was given instead of a sitting's or a
+/// candidate's number.
 pub(super) fn advice_on(error: &clap::Error) -> Option<&'static str> {
+    if let Some(command) = error.get(ContextKind::InvalidSubcommand) {
+        let found = REPLACED
+            .into_iter()
+            .find(|(name, _)| *name == command.to_string());
+        return found.map(|(_, advice)| advice);
+    }
     error.source()?.downcast_ref::<ParseIntError>()?;
     let argument = error.get(ContextKind::InvalidArg)?.to_string();
     let advice = [
@@ -251,16 +251,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn flags_about_exams_need_one_and_exclude_a_batch() {
+    fn flags_about_exams_need_one() {
         Arguments::command().debug_assert();
         let is_taken = |line: &str| Arguments::try_parse_from(line.split(' ')).is_ok();
         let sitting = "p sitting create --paper 1v1 --title M --opens now --closes +3h --duration 150m";
         assert!(is_taken(&format!("{sitting} --exam tet-1")));
-        assert!(!is_taken(sitting) && !is_taken(&format!("{sitting} --exam tet-1 --batch A")));
+        assert!(!is_taken(sitting) && !is_taken(&format!("{sitting} --districts pune")));
         assert!(is_taken(
             "p candidate import a.csv --exam a --exam b --means Both=a,b --only Subject=b --district pune"
         ));
-        assert!(is_taken("p roster import a.csv") && !is_taken("p candidate import a.csv --means Both=a,b"));
+        assert!(!is_taken("p candidate import a.csv --means Both=a,b"));
         assert!(is_taken("p exam allot a --seed 7 --spare 5%") && !is_taken("p exam allot a --spare 51"));
     }
 
@@ -310,10 +310,19 @@ mod tests {
     }
 
     #[test]
+    fn a_replaced_command_gets_its_replacement() {
+        let advice = |name| advice_on(&Arguments::try_parse_from(["parikshactl", name, "list"]).unwrap_err());
+        for (name, replacement) in REPLACED {
+            assert_eq!(advice(name), Some(replacement));
+        }
+        assert_eq!(advice("nonsense"), None);
+    }
+
+    #[test]
     fn a_name_in_the_place_of_a_number_gets_advice() {
         let advice = |words: &[&str]| advice_on(&Arguments::try_parse_from(words).unwrap_err());
-        let said = advice(&["parikshactl", "result", "score", "nashik"]);
+        let said = advice(&["parikshactl", "sitting", "show", "nashik"]);
         assert!(said.unwrap().contains("sitting list"));
-        assert_eq!(advice(&["parikshactl", "result", "score"]), None);
+        assert_eq!(advice(&["parikshactl", "sitting", "show"]), None);
     }
 }

@@ -13,8 +13,8 @@ use std::{
 
 use bytes::Bytes;
 use ops_api::{
-    BodyKind, CA_HEADER, COORDINATORS_HEADER, Call, Method, OFFICER_HEADER, Operation, Parameters,
-    ProblemBody, REMOVED, Spec, ZONE_HEADER, download,
+    BodyKind, CA_HEADER, COORDINATORS_HEADER, Call, Method, Operation, Parameters, ProblemBody, REMOVED,
+    Spec, ZONE_HEADER, download,
     dry_run::{self, Forecast},
     machines::zone::GetZone,
 };
@@ -28,13 +28,9 @@ use super::{
     times,
 };
 
-/// The start of the message with which every version answers an unknown path. The problem's type is the same as for a
-/// missing resource, so only this text tells them apart.
-const UNKNOWN_PATH: &str = "there is nothing here";
-
 /// How long a coordinator may take to accept the connection. The TLS handshake alone takes 2 s at 16 kbit/s.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
-/// The idle timeout of a request, in either direction. It allows for the slowest operation, scoring 40,000 attempts.
+/// The idle timeout of a request, in either direction. It allows for the slowest operations on a large exam.
 /// TCP's keep-alive detects a dead line sooner.
 const SILENCE_MAX: Duration = Duration::from_mins(10);
 /// A pooled connection is dropped after being idle this long. The centre closes idle connections after a minute, and a
@@ -49,7 +45,6 @@ pub(super) struct Client {
     token: String,
     /// A session or a named token, which is sent instead of the context's `token`.
     own_token: Option<String>,
-    officer: Option<String>,
     discovery: Arc<Mutex<Discovery>>,
     /// The context file that `urls` came from, for error messages.
     file: std::path::PathBuf,
@@ -74,7 +69,6 @@ impl Client {
             urls: context.urls.clone(),
             token: context.token.clone(),
             own_token,
-            officer: None,
             discovery: Arc::default(),
             file: context.path.clone(),
         })
@@ -100,22 +94,9 @@ impl Client {
         }
     }
 
-    /// Asks for the installation's time zone. A centre up to version 0.7.0 does not know the request, and has India's.
+    /// Asks for the installation's time zone.
     pub(super) async fn zone(&self) -> Result<Zone, Failure> {
-        match self.call(GetZone {}).await {
-            Err(Failure::Refused(problem)) if problem.status == 404 => Ok(Zone::INDIA),
-            answer => answer,
-        }
-    }
-
-    /// Makes the client send an officer's token in addition to the operators' token. Any session or named token is
-    /// dropped, because it would approve in another name.
-    pub(super) fn with_officer(self, token: &str) -> Self {
-        Self {
-            own_token: None,
-            officer: Some(token.to_owned()),
-            ..self
-        }
+        self.call(GetZone {}).await
     }
 
     /// Returns whether the client uses a session or a named token.
@@ -174,12 +155,7 @@ impl Client {
                     return Ok(response);
                 }
                 Ok(response) => {
-                    let mut problem = refused(response).await;
-                    if problem.detail.starts_with(UNKNOWN_PATH) {
-                        problem.detail = format!(
-                            "{base} does not know this request; if it runs an older version than this parikshactl, upgrade it"
-                        );
-                    }
+                    let problem = refused(response).await;
                     // A removed coordinator has done nothing with the request and never will, so failing over is safe.
                     let is_gone = problem.kind.rsplit(':').next() == Some(REMOVED);
                     let failure = Failure::from_problem(problem);
@@ -229,10 +205,6 @@ impl Client {
         let request = match self.own_token.as_ref().unwrap_or(&self.token).as_str() {
             "" => self.http.request(method, url),
             token => self.http.request(method, url).bearer_auth(token),
-        };
-        let request = match &self.officer {
-            Some(officer) => request.header(OFFICER_HEADER, officer),
-            None => request,
         };
         let upload = Upload::new();
         let media_type = match spec.body {

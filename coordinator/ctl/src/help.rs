@@ -1,5 +1,4 @@
-//! What `--help` shows in addition to each command's own text: the groups on the first screen, the examples, and the
-//! notes on superseded commands.
+//! What `--help` shows in addition to each command's own text: the groups on the first screen, and the examples.
 
 #[cfg(test)]
 mod tests;
@@ -61,29 +60,8 @@ const FOOTER: &str = "\
 `parikshactl COMMAND --help` has the flags and examples.
 For scripts: --json, --version, and `parikshactl help exit-codes`.";
 
-/// The superseded commands, each with its replacement. They are hidden from the help's lists, but still work.
-const OLDER_WAYS: [(&str, &str); 17] = [
-    ("roster", "candidate"),
-    ("roster import", "candidate import"),
-    ("roster preview", "candidate import --dry-run"),
-    ("roster template", "candidate import"),
-    ("result", "exam results"),
-    ("result score", "exam results"),
-    ("result export", "exam results, or sitting export"),
-    ("result normalise", "exam results"),
-    ("result versions", "exam publications"),
-    ("result compare", "exam publish --dry-run"),
-    ("result correct-name", "exam exception add"),
-    ("officer", "account"),
-    ("officer secret", "account activate"),
-    ("officer add", "account add"),
-    ("officer remove", "account remove"),
-    ("officer list", "account list"),
-    ("exam adopt", "sitting create --exam"),
-];
-
 pub(crate) fn program() -> Command {
-    let program = mark_older_ways(Arguments::command(), "");
+    let program = Arguments::command();
     let mut screen = program.get_about().map_or_default(ToString::to_string);
     screen.push_str("\nUsage: parikshactl [--context FILE] [--token-file FILE] [--json] COMMAND\n");
     for (title, rows) in GROUPS {
@@ -93,21 +71,6 @@ pub(crate) fn program() -> Command {
         }
     }
     upkeep::examples::attach(program, EXAMPLES).override_help(format!("{screen}\n{FOOTER}"))
-}
-
-/// Hides the commands in [`OLDER_WAYS`], and names their replacements in their help. The subcommands of a hidden
-/// command stay listed under it.
-fn mark_older_ways(parent: Command, prefix: &str) -> Command {
-    let is_listed = !parent.is_hide_set();
-    parent.mut_subcommands(|mut command| {
-        let path = format!("{prefix}{}", command.get_name());
-        if let Some((_, newer)) = OLDER_WAYS.iter().find(|(older, _)| *older == path) {
-            let advice =
-                format!("This is an older way, and it still works. The new way: parikshactl {newer}");
-            command = command.hide(is_listed).before_help(advice);
-        }
-        mark_older_ways(command, &format!("{path} "))
-    })
 }
 
 /// Prints a completion script. Hidden top-level commands are removed first, because the generator would offer them too.

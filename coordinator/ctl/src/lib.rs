@@ -28,14 +28,14 @@ mod times;
 use std::{ffi::OsString, process::ExitCode};
 
 use access::{accounts::AccountCommand, audit::AuditCommand};
-use arguments::{Arguments, Command, Either};
+use arguments::{Arguments, Command};
 use client::{Client, context::Context, session_file::SessionFile};
 use close::{closings::ClosingCommand, receipts::ReceiptCommand};
 use export::preview::PageFiles;
 use failure::Failure;
 use machines::web_certificates::WebCommand;
 use output::Output;
-use prepare::{papers::PaperCommand, release::OfficerCommand};
+use prepare::papers::PaperCommand;
 
 /// Runs the program with `arguments`, of which the first is the program's name, and returns its exit code.
 pub fn main_from(arguments: impl IntoIterator<Item = OsString>, page: PageFiles) -> ExitCode {
@@ -116,7 +116,6 @@ fn run_offline(command: &Command, page: PageFiles, output: &Output) -> Option<Re
             prepare::paper_conformance::run(folder, output)
         }
         Command::Paper(command) => prepare::papers::run_offline(command, output)?,
-        Command::Officer(OfficerCommand::Secret { file }) => files::secret::make(file, output),
         Command::Receipt(ReceiptCommand::Verify { file, cluster_key }) => {
             close::receipts::verify(file, cluster_key, output)
         }
@@ -178,15 +177,10 @@ async fn dispatch(
         Command::Test(command) => prepare::class_tests::run(command, client, output).await,
         Command::Report(options) => publish::reports::run(options, client, output).await,
         Command::Venue(command) => prepare::venues::run(command, client, output).await,
-        Command::Roster(command) => prepare::registrations::run(command, client, output).await,
         Command::Candidate(command) => prepare::candidates::run(command, client, output).await,
         Command::Paper(command) => prepare::papers::run(command, client, output).await,
-        Command::Officer(command) => prepare::release::officers(command, client, output).await,
         Command::Approval(command) => access::approvals::run(command, client, output).await,
-        Command::Sitting(Either::Other(command)) => {
-            mark::stored_scores::run_report(command, client, output).await
-        }
-        Command::Sitting(Either::Own(command)) => prepare::sittings::run(command, client, output).await,
+        Command::Sitting(command) => prepare::sittings::run(command, client, output).await,
         Command::Hall(command) => exam_day::halls::run(command, client, output).await,
         Command::Case(command) => exam_day::cases::run(command, client, output).await,
         Command::Ca(command) => machines::tls::ca(command, client, output).await,
@@ -196,11 +190,7 @@ async fn dispatch(
         Command::Capacity(flags) => machines::capacity::run_on_venues(flags, client, output).await,
         Command::Incident(command) => exam_day::incidents::run(command, client, output).await,
         Command::Upgrade(command) => machines::members::upgrade(command, client, output).await,
-        Command::Result(command) => mark::stored_scores::run(command, client, output).await,
-        Command::Marks(Either::Other(command)) => {
-            mark::stored_scores::run_review(command, client, output).await
-        }
-        Command::Marks(Either::Own(command)) => mark::marks::run(command, client, output).await,
+        Command::Marks(command) => mark::marks::run(command, client, output).await,
         Command::Portal(command) => publish::portal::run(command, client, output).await,
         Command::Board(command) => prepare::board::run(command, client, output).await,
         Command::Notice(command) => publish::notices::run(command, client, output).await,

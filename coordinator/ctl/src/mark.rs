@@ -1,5 +1,4 @@
-//! The commands for marking and scoring: `marks`, `paper key`, the exports and analyses of `sitting`, and the older
-//! `result`.
+//! The commands for marking and scoring: `marks`, `paper key`, and the exports and reports of `sitting`.
 
 pub(crate) mod corrections;
 pub(crate) mod keys;

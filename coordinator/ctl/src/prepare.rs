@@ -1,5 +1,4 @@
-//! The commands that prepare an exam: `exam`, `candidate`, `venue`, `paper`, `sitting`, `test` and `board`, and the older
-//! `roster` and `officer`.
+//! The commands that prepare an exam: `exam`, `candidate`, `venue`, `paper`, `sitting`, `test` and `board`.
 //!
 //! The subcommands of `exam` for its later stages are in [`crate::close`] and [`crate::publish`].
 

@@ -10,8 +10,9 @@ use ops_api::{
             AccountRow, AddAccount, AddToken, EditAccount, GetInvitation, InvitationPart, ListAccounts,
             ListTokens, NewToken, Profile, ProfileEdit, RemoveAccount, RemoveToken, ResetAccount,
         },
-        officer_secret::token_hash,
+        token_secret::token_hash,
     },
+    machines::one_pc::GetInstallation,
 };
 use protocol::role::Role;
 
@@ -22,7 +23,7 @@ use crate::{
     failure::Failure,
     files,
     output::{Output, table},
-    prepare::release::{OfficerToken, decide, explain_new_officer, summary},
+    prepare::release::{decide, summary},
     times,
 };
 
@@ -54,15 +55,11 @@ pub(crate) enum AccountCommand {
         /// Where colleagues reach them
         #[arg(long)]
         phone: Option<String>,
-        #[command(flatten)]
-        officer: OfficerToken,
     },
     /// Shows the invitation of an account that you approved; for officers, your part
     Invitation {
         /// Their name, as `account list` shows it
         name: String,
-        #[command(flatten)]
-        officer: OfficerToken,
     },
     /// Sets your first password and signs you in; an officer also sets up an authenticator app
     ///
@@ -71,8 +68,9 @@ pub(crate) enum AccountCommand {
     Activate {
         /// The name of your account
         name: String,
-        #[command(flatten)]
-        officer: OfficerToken,
+        /// Instead of an invitation: the file with your secret, if you became an officer without an account
+        #[arg(long, value_name = "FILE", env = "PARIKSHA_OFFICER_TOKEN")]
+        officer_token: Option<PathBuf>,
     },
     /// Changes your own password
     Password,
@@ -90,8 +88,6 @@ pub(crate) enum AccountCommand {
         /// Where colleagues reach them
         #[arg(long, group = "what")]
         phone: Option<String>,
-        #[command(flatten)]
-        officer: OfficerToken,
     },
     /// Ends a person's password and sessions, and invites them again; takes two officers
     ///
@@ -101,8 +97,6 @@ pub(crate) enum AccountCommand {
     Reset {
         /// Their name, as `account list` shows it
         name: String,
-        #[command(flatten)]
-        officer: OfficerToken,
         /// Only check that it is possible, and say what it would do
         #[arg(long)]
         dry_run: bool,
@@ -113,8 +107,6 @@ pub(crate) enum AccountCommand {
     Remove {
         /// Their name, as `account list` shows it
         name: String,
-        #[command(flatten)]
-        officer: OfficerToken,
         /// Only check that it is possible, and say what it would do
         #[arg(long)]
         dry_run: bool,
@@ -136,8 +128,6 @@ pub(crate) enum TokenCommand {
         /// The file to make, which only you can read
         #[arg(long, value_name = "FILE")]
         out: PathBuf,
-        #[command(flatten)]
-        officer: OfficerToken,
     },
     /// Revokes a token
     ///
@@ -145,8 +135,6 @@ pub(crate) enum TokenCommand {
     Remove {
         /// Its name, as `token list` shows it
         name: String,
-        #[command(flatten)]
-        officer: OfficerToken,
         /// Only check that it is possible, and say what it would do
         #[arg(long)]
         dry_run: bool,
@@ -189,20 +177,20 @@ pub(crate) async fn run(
             examiner,
             districts,
             phone,
-            officer,
         } => {
             let profile = Profile {
                 examiner,
                 ..Rights { roles, districts }.of(name, phone)
             };
-            add(profile, &officer.on(client)?, output).await
+            add(profile, client, output).await
         }
-        AccountCommand::Invitation { name, officer } => output.show(
-            &officer.on(client)?.call(GetInvitation { account: name }).await?,
-            invitation,
-        ),
-        AccountCommand::Activate { name, officer } => {
-            login::activate(name, officer.read()?, file, client, output).await
+        AccountCommand::Invitation { name } => {
+            output.show(&client.call(GetInvitation { account: name }).await?, invitation)
+        }
+        AccountCommand::Activate { name, officer_token } => {
+            let secret = officer_token
+                .map(|path| files::secret::read(&path, "an officer's secret, which is one line"));
+            login::activate(name, secret.transpose()?, file, client, output).await
         }
         AccountCommand::Password => login::change_password(file, client, output).await,
         AccountCommand::Change {
@@ -210,41 +198,39 @@ pub(crate) async fn run(
             roles,
             districts,
             phone,
-            officer,
         } => {
             let body = ProfileEdit {
                 phone,
                 roles: roles.map(FromIterator::from_iter),
                 districts,
             };
-            output.show(
-                &officer
-                    .on(client)?
-                    .call(EditAccount { account: name, body })
-                    .await?,
-                summary,
-            )
+            output.show(&client.call(EditAccount { account: name, body }).await?, summary)
         }
-        AccountCommand::Reset {
-            name,
-            officer,
-            dry_run,
-        } => reset(name, dry_run, &officer.on(client)?, output).await,
-        AccountCommand::Remove {
-            name,
-            officer,
-            dry_run,
-        } => {
+        AccountCommand::Reset { name, dry_run } => reset(name, dry_run, client, output).await,
+        AccountCommand::Remove { name, dry_run } => {
             let dry_run =
                 dry_run.then_some("The account would be gone for good, and its sessions would end.");
-            decide(
-                RemoveAccount { account: name },
-                dry_run,
-                &officer.on(client)?,
-                output,
-            )
-            .await
+            decide(RemoveAccount { account: name }, dry_run, client, output).await
         }
+    }
+}
+
+/// Warns about the consequences of adding an officer. If a call fails, it prints nothing.
+async fn explain_new_officer(client: &Client, output: &Output) {
+    if client
+        .call(GetInstallation {})
+        .await
+        .is_ok_and(|one| one.approves_alone)
+    {
+        return output.warn("once two officers have activated their accounts, every approval takes both, each with an authenticator app. That cannot be undone");
+    }
+    let mut officers = client.call(ListAccounts {}).await.unwrap_or_default();
+    officers.retain(|row| !row.removed && row.profile.roles.contains(&Role::Officer));
+    if let [only] = &officers[..] {
+        output.warn(&format!(
+            "from now on it takes two officers to release a paper, close an exam or publish, and {0} is the only one. Add a second, or go back with: parikshactl account remove \"{0}\"",
+            only.profile.name
+        ));
     }
 }
 
@@ -263,13 +249,8 @@ async fn reset(name: String, is_dry_run: bool, client: &Client, output: &Output)
 pub(crate) async fn tokens(command: TokenCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     match command {
         TokenCommand::List => output.show(&client.call(ListTokens {}).await?, |rows| list(rows)),
-        TokenCommand::Add {
-            name,
-            rights,
-            out,
-            officer,
-        } => {
-            let (client, secret) = (officer.on(client)?, ops_api::access::officer_secret::new_token());
+        TokenCommand::Add { name, rights, out } => {
+            let secret = ops_api::access::token_secret::new_token();
             files::create_new(
                 &out,
                 format!("{secret}\n").as_bytes(),
@@ -286,13 +267,9 @@ pub(crate) async fn tokens(command: TokenCommand, client: &Client, output: &Outp
             }
             output.show(&decided?, summary)
         }
-        TokenCommand::Remove {
-            name,
-            officer,
-            dry_run,
-        } => {
+        TokenCommand::Remove { name, dry_run } => {
             let dry_run = dry_run.then_some("Programs that use this token would be refused.");
-            decide(RemoveToken { token: name }, dry_run, &officer.on(client)?, output).await
+            decide(RemoveToken { token: name }, dry_run, client, output).await
         }
     }
 }

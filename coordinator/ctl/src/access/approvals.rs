@@ -22,10 +22,7 @@ use crate::{
     dry_run,
     failure::Failure,
     output::{Output, table},
-    prepare::{
-        release::{OfficerToken, summary},
-        sittings,
-    },
+    prepare::{release::summary, sittings},
     publish::publications,
     times,
 };
@@ -53,8 +50,6 @@ pub(crate) enum ApprovalCommand {
         /// For a closing or a publication: the six digits in your authenticator app [default: asked for after the preview, or a line on stdin]
         #[arg(long, value_name = "DIGITS")]
         code: Option<String>,
-        #[command(flatten)]
-        officer: OfficerToken,
         /// Only check that it is possible, and say what it would do
         #[arg(long)]
         dry_run: bool,
@@ -66,8 +61,6 @@ pub(crate) enum ApprovalCommand {
         /// Why; the audit log has it, with your name
         #[arg(long)]
         reason: String,
-        #[command(flatten)]
-        officer: OfficerToken,
     },
 }
 
@@ -98,7 +91,6 @@ pub(crate) async fn run(command: ApprovalCommand, client: &Client, output: &Outp
         }
         ApprovalCommand::Approve {
             request,
-            officer,
             dry_run: true,
             ..
         } => {
@@ -110,28 +102,17 @@ pub(crate) async fn run(command: ApprovalCommand, client: &Client, output: &Outp
                     changes_seen: None,
                 },
                 &consequence,
-                &officer.on(client)?,
+                client,
                 output,
             )
             .await
         }
         ApprovalCommand::Approve {
-            request,
-            out,
-            code,
-            officer,
-            ..
-        } => approve(request.to_lowercase(), out, code, &officer.on(client)?, output).await,
-        ApprovalCommand::Reject {
-            request,
-            reason,
-            officer,
-        } => {
+            request, out, code, ..
+        } => approve(request.to_lowercase(), out, code, client, output).await,
+        ApprovalCommand::Reject { request, reason } => {
             let (request, body) = (request.to_lowercase(), Reason { reason });
-            output.show(
-                &officer.on(client)?.call(RejectRequest { request, body }).await?,
-                summary,
-            )
+            output.show(&client.call(RejectRequest { request, body }).await?, summary)
         }
     }
 }

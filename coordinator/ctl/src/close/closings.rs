@@ -27,12 +27,11 @@ use crate::{
 
 pub(crate) async fn run(command: ClosingCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     match command {
-        ClosingCommand::Close(options) => close(&options, &options.officer.on(client)?, output).await,
+        ClosingCommand::Close(options) => close(&options, client, output).await,
         ClosingCommand::Exception(command) => exceptions::run(command, client, output).await,
         ClosingCommand::Adopt {
             name,
             sittings,
-            officer,
             dry_run,
         } => {
             let request = AdoptSittings {
@@ -43,9 +42,9 @@ pub(crate) async fn run(command: ClosingCommand, client: &Client, output: &Outpu
             };
             if dry_run {
                 let consequence = "These sittings would belong to the exam for good.";
-                return dry_run::show(request, consequence, &officer.on(client)?, output).await;
+                return dry_run::show(request, consequence, client, output).await;
             }
-            let decided = officer.on(client)?.call(request).await?;
+            let decided = client.call(request).await?;
             output.show(&decided, summary)?;
             if decided.done {
                 output.note(&format!(
@@ -54,11 +53,7 @@ pub(crate) async fn run(command: ClosingCommand, client: &Client, output: &Outpu
             }
             Ok(())
         }
-        ClosingCommand::TakeBack {
-            name,
-            folder,
-            officer,
-        } => take_back::run(&name, &folder, &officer.on(client)?, output).await,
+        ClosingCommand::TakeBack { name, folder } => take_back::run(&name, &folder, client, output).await,
         ClosingCommand::Verify { path } => verify(&path, output),
     }
 }

@@ -76,7 +76,7 @@ async fn reopen(sitting: SittingId, asked: &Reopen, client: &Client, output: &Ou
         .await?;
     let outcome = match ordered.deadline {
         Some(deadline) => format!(
-            "open again, until {}. The candidate loads the page again. A sitting by batch that was scored must be scored again.",
+            "open again, until {}. The candidate loads the page again.",
             times::shown(deadline)
         ),
         None => format!(

@@ -22,7 +22,7 @@ use crate::{
     client::Client,
     failure::Failure,
     output::{Output, printable, quoted, table},
-    prepare::release::{self, OfficerToken},
+    prepare::release,
     times,
 };
 
@@ -89,8 +89,6 @@ pub(crate) struct DecideOptions {
     /// Only check that it is possible, and say what it would do
     #[arg(long)]
     dry_run: bool,
-    #[command(flatten)]
-    officer: OfficerToken,
 }
 
 pub(crate) async fn run(command: CaseCommand, client: &Client, output: &Output) -> Result<(), Failure> {
@@ -117,10 +115,7 @@ pub(crate) async fn run(command: CaseCommand, client: &Client, output: &Output) 
             output.show(&list, listed)
         }
         CaseCommand::Show { case } => output.show(&client.call(GetCase { case }).await?, shown),
-        CaseCommand::Decide(options) => {
-            let client = options.officer.on(client)?;
-            decide(options, &client, output).await
-        }
+        CaseCommand::Decide(options) => decide(options, client, output).await,
     }
 }
 

@@ -4,11 +4,7 @@ use ops_api::exam_day::deliveries::{NewWriteOff, PreviewWriteOff, WriteOff};
 use protocol::ids::SittingId;
 
 use crate::{
-    access::approver::Approver,
-    client::Client,
-    failure::Failure,
-    output::Output,
-    prepare::release::{OfficerToken, summary},
+    access::approver::Approver, client::Client, failure::Failure, output::Output, prepare::release::summary,
 };
 
 #[derive(Debug, clap::Args)]
@@ -28,18 +24,16 @@ pub(crate) struct WriteOffOptions {
     /// Only show who could be affected
     #[arg(long)]
     dry_run: bool,
-    #[command(flatten)]
-    officer: OfficerToken,
 }
 
 pub(crate) async fn run(options: WriteOffOptions, client: &Client, output: &Output) -> Result<(), Failure> {
-    let (client, sitting) = (options.officer.on(client)?, options.sitting);
+    let sitting = options.sitting;
     let body = NewWriteOff {
         venue: options.venue,
         district: options.district,
         reason: options.reason.unwrap_or_default(),
     };
-    let approver = Approver::new(&client, output).dry_run(options.dry_run);
+    let approver = Approver::new(client, output).dry_run(options.dry_run);
     let preview = PreviewWriteOff {
         sitting,
         body: body.clone(),

@@ -33,18 +33,3 @@ fn every_example_is_taken() {
     assert_eq!(refused("parikshactl candidate import a.csv").len(), 1);
     assert!(help("exam close").contains("Examples:\n  parikshactl exam close tet-1 --dry-run"));
 }
-
-#[test]
-fn an_older_way_names_a_new_one_that_exists() {
-    for (older, newer) in OLDER_WAYS {
-        assert!(help(older).starts_with("This is an older way"), "{older}");
-        for newer in newer.split(", or ") {
-            let (newer, flag) = newer.split_once(" --").unwrap_or((newer, "help"));
-            let text = help(newer);
-            assert!(
-                text.contains(&format!("--{flag}")) && !text.contains("older way"),
-                "{newer}"
-            );
-        }
-    }
-}

@@ -11,7 +11,7 @@ use crate::{
     client::{Client, context::Context},
     failure::Failure,
     output::{Output, table},
-    prepare::release::{OfficerToken, summary},
+    prepare::release::summary,
 };
 
 #[derive(Debug, Subcommand)]
@@ -27,8 +27,6 @@ pub(crate) enum ClusterCommand {
         /// Turn strict mode on or off
         #[arg(value_parser = ["on", "off"])]
         switch: String,
-        #[command(flatten)]
-        officer: OfficerToken,
     },
 }
 
@@ -48,8 +46,8 @@ pub(crate) async fn run(
             };
             Output::new(true).show(&file, |_| String::new())
         }
-        ClusterCommand::Strict { switch, officer } => {
-            let (client, on) = (officer.on(client)?, switch == "on");
+        ClusterCommand::Strict { switch } => {
+            let on = switch == "on";
             let decided = client.call(SetStrict { body: Strict { on } }).await?;
             let accounts = client.call(ListAccounts {}).await.unwrap_or_default();
             if on

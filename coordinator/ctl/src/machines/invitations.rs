@@ -76,8 +76,7 @@ pub(crate) async fn node(
     let made = client.call(InviteNode { body: asked.clone() }).await?;
     let invitation = invitation(&made, options.host, client).await?;
     show(&made, &invitation, "sudo pariksha-node setup", output)?;
-    // An installation's LAN CA certifies IP addresses too, so no warning is needed if there is one. Centres up to 0.5.0
-    // do not have `GetLan`.
+    // An installation's LAN CA certifies IP addresses too, so no warning is needed if there is one.
     if invitation.host.is_none()
         && client
             .call(GetLan {})

@@ -198,10 +198,7 @@ fn request_of(row: &WebRow) -> Result<&str, Failure> {
 fn status(row: &WebRow) -> String {
     match (&row.host, &row.request, row.days_left) {
         (None, ..) => "it has no host name; give it one with `pariksha-node move`".to_owned(),
-        (_, None, _) => {
-            "its request comes within a minute, once it has this version, a finished upgrade and a line"
-                .to_owned()
-        }
+        (_, None, _) => "its request comes within a minute, once it has this version and a line".to_owned(),
         (.., None) => "none yet".to_owned(),
         (.., left) => format!("{}{}", days(left), if row.due { ", due" } else { "" }),
     }

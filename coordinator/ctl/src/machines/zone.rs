@@ -7,7 +7,7 @@ use crate::{
     client::Client,
     failure::Failure,
     output::{Output, printable},
-    prepare::release::{OfficerToken, summary},
+    prepare::release::summary,
 };
 
 #[derive(Debug, clap::Subcommand)]
@@ -21,22 +21,15 @@ pub(crate) enum ZoneCommand {
         /// Only show the coming sittings in that zone, and what to print again
         #[arg(long)]
         dry_run: bool,
-        #[command(flatten)]
-        officer: OfficerToken,
     },
 }
 
 pub(crate) async fn run(command: ZoneCommand, client: &Client, output: &Output) -> Result<(), Failure> {
-    let ZoneCommand::Set {
-        zone,
-        dry_run,
-        officer,
-    } = command
-    else {
+    let ZoneCommand::Set { zone, dry_run } = command else {
         return output.show(&client.zone().await?, |zone| printable(zone.name()));
     };
-    let (client, body) = (officer.on(client)?, NewZone { zone });
-    let approver = Approver::new(&client, output).dry_run(dry_run);
+    let body = NewZone { zone };
+    let approver = Approver::new(client, output).dry_run(dry_run);
     let preview = PreviewZone { body: body.clone() };
     if approver.review(preview, "Change the time zone?").await?.is_none() {
         return Ok(());

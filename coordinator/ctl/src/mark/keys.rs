@@ -2,7 +2,7 @@
 
 use import::mapping::ColumnMapping;
 use ops_api::{
-    KeyChange, KeyCorrected, KeyEffect, KeyPreview, MarksChange, ScoreAgain, Upload,
+    KeyChange, KeyCorrected, KeyEffect, KeyPreview, MarksChange, Upload,
     prepare::papers::{CorrectKey, PreviewKey},
 };
 use papers::plural::counted;
@@ -78,20 +78,7 @@ fn correction(corrected: &KeyCorrected) -> String {
             "{done}{own} The exam's results follow it from now on:\n  parikshactl exam results {exam}"
         );
     }
-    if corrected.score_again.is_empty() {
-        return format!("{done} Scores are computed by it from now on.");
-    }
-    let commands: Vec<String> = corrected.score_again.iter().map(score_command).collect();
-    format!(
-        "{done} Results under earlier versions are kept, and stand until you score again:\n{}",
-        commands.join("\n")
-    )
-}
-
-/// Returns the command that scores a sitting again with the options that the board last used.
-fn score_command(again: &ScoreAgain) -> String {
-    let late = if again.count_late { " --count-late" } else { "" };
-    format!("  parikshactl result score {}{late}", again.sitting)
+    format!("{done} Scores are computed by it from now on.")
 }
 
 pub(crate) fn key_preview(preview: &KeyPreview) -> String {
@@ -157,7 +144,7 @@ fn key_effect(effect: &KeyEffect) -> String {
 }
 
 /// Formats one candidate's total before and after a change.
-pub(crate) fn marks_change(change: &MarksChange) -> String {
+fn marks_change(change: &MarksChange) -> String {
     let from = change.from.as_deref().unwrap_or("none");
     let why = match change.why.as_str() {
         "" => String::new(),
@@ -185,28 +172,9 @@ mod tests {
     }
 
     #[test]
-    fn a_correction_in_an_exam_points_to_its_results_and_not_to_scoring() {
-        let json = r#"{"paper":"1v1","key_version":2,"changed":1,"dropped":1,"bonus":0,"exam":"tet",
-            "score_again":[{"sitting":1,"count_late":false}]}"#;
+    fn a_correction_in_an_exam_points_to_its_results() {
+        let json = r#"{"paper":"1v1","key_version":2,"changed":1,"dropped":1,"bonus":0,"exam":"tet"}"#;
         let advice = correction(&serde_json::from_str(json).unwrap());
-        assert!(
-            advice.ends_with("parikshactl exam results tet") && !advice.contains("score"),
-            "{advice}"
-        );
-    }
-
-    #[test]
-    fn the_advice_to_score_again_keeps_each_sittings_decision_on_late_answers() {
-        let json = r#"{"paper":"1v1","key_version":2,"changed":1,"dropped":0,"bonus":0,
-            "score_again":[{"sitting":1,"count_late":true},{"sitting":2,"count_late":false}]}"#;
-        let advice = correction(&serde_json::from_str(json).unwrap());
-        let commands: Vec<&str> = advice.lines().skip(1).map(str::trim).collect();
-        assert_eq!(
-            commands,
-            [
-                "parikshactl result score 1 --count-late",
-                "parikshactl result score 2"
-            ]
-        );
+        assert!(advice.ends_with("parikshactl exam results tet"), "{advice}");
     }
 }

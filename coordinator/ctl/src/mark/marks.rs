@@ -15,6 +15,7 @@ use ops_api::{
 use papers::plural::counted;
 use protocol::ids::{ItemNo, SittingId};
 
+use super::stored_scores::review;
 use crate::{
     client::{self, Client},
     failure::Failure,
@@ -104,10 +105,19 @@ pub(crate) enum MarksCommand {
         /// Marks, e.g. 0.5
         marks: String,
     },
+    /// Shows the answers that wait for a person's decision, because a question has two or the key cannot judge them
+    Review {
+        /// The sitting's number
+        sitting: SittingId,
+    },
+    /// Decides an answer under review; a later decision replaces an earlier one, and both are kept
+    Decide(review::DecisionOptions),
 }
 
 pub(crate) async fn run(command: MarksCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     match command {
+        MarksCommand::Review { sitting } => review::list(sitting, client, output).await,
+        MarksCommand::Decide(options) => review::decide(options, client, output).await,
         MarksCommand::Export {
             sitting,
             item,
@@ -207,22 +217,13 @@ fn read(file: &Path) -> Result<Upload, Failure> {
 }
 
 /// Streams a download into the file `out`, or to stdout.
-pub(crate) async fn save(
+async fn save(
     request: impl Operation<Output = Download>,
     out: Option<&Path>,
     client: &Client,
     output: &Output,
 ) -> Result<(), Failure> {
-    let response = output.spin("asking", client.download(request)).await?;
-    save_response(response, out, output).await
-}
-
-/// Like [`save`], for a caller that has made the request itself to read the response's headers.
-pub(crate) async fn save_response(
-    mut response: reqwest::Response,
-    out: Option<&Path>,
-    output: &Output,
-) -> Result<(), Failure> {
+    let mut response = output.spin("asking", client.download(request)).await?;
     if let Some(path) = out.filter(|path| table_file::is_wanted(path)) {
         table_file::save(&mut response, Layout::Table, path).await?;
         output.note(&format!("it is in {}", path.display()));
@@ -308,7 +309,7 @@ async fn withdraw(request: WithdrawMarks, client: &Client, output: &Output) -> R
         };
         format!(
             "question {item}: {} of {} withdrawn{moderations}{}\n\
-             an exam's result follows at once; the scores of sitting {sitting} change when you score it again",
+             the exam's result follows at once",
             counted(done.withdrawn, "mark", "marks"),
             done.marker,
             changes("these earlier marks count again", &done.changed)

@@ -94,8 +94,8 @@ pub(crate) async fn warn(warnings: &[String], client: &Client, output: &Output) 
     }
 }
 
-/// Returns a description of the details that the board has not entered, if any. Errors are ignored, because a centre of
-/// 0.5.0 does not have this operation.
+/// Returns a description of the details that the board has not entered, if any. Errors are ignored, because this is only
+/// advice.
 pub(crate) async fn missing(client: &Client) -> Option<String> {
     client.call(GetBoard {}).await.ok()?.missing()
 }

@@ -102,7 +102,7 @@ pub(crate) enum CandidateCommand {
 
 pub(crate) async fn run(command: CandidateCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     match command {
-        CandidateCommand::List(command) => registrations::run_on_list(command, client, output).await,
+        CandidateCommand::List(command) => registrations::run(command, client, output).await,
         CandidateCommand::Debar(options) => debarments::debar(*options, client, output).await,
         CandidateCommand::Debarred(command) => debarments::run(command, client, output).await,
         CandidateCommand::Find { text } => {
@@ -360,9 +360,6 @@ fn exam(exam: &CandidateExam, current_name: &str) -> String {
     }));
     if let Some(deadline) = exam.deadline {
         fields.push(("time ends", times::shown(deadline)));
-        // A centre before 0.5.0 reports only the total of extra time.
-        let sum = (exam.time.is_none() && exam.more_time_ms > 0).then_some(exam.more_time_ms as i64);
-        fields.extend(sum.map(|ms| ("more time", times::length(ms))));
         fields.push(("answered", exam.answered.to_string()));
         fields.extend((exam.late > 0).then(|| ("late answers", exam.late.to_string())));
         fields.push(("computers", exam.devices.to_string()));

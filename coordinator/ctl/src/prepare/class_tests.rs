@@ -94,16 +94,9 @@ pub(crate) async fn run(command: TestCommand, client: &Client, output: &Output) 
         TestCommand::Decide(options) => held_marks::decide(options, client, output).await,
         TestCommand::MakeUp(options) => make_up(options, client, output).await,
         TestCommand::Set { test, settings } => set(test, settings, client, output).await,
-        TestCommand::Give {
-            test,
-            examiner,
-            officer,
-        } => {
+        TestCommand::Give { test, examiner } => {
             let body = NewOwner { examiner };
-            output.show(
-                &officer.on(client)?.call(GiveTest { exam: test, body }).await?,
-                summary,
-            )
+            output.show(&client.call(GiveTest { exam: test, body }).await?, summary)
         }
     }
 }

@@ -19,11 +19,7 @@ use crate::{
     failure::Failure,
     files::read_input,
     output::{Output, printable, table},
-    prepare::{
-        exams::download,
-        import_flags::ColumnFlags,
-        release::{OfficerToken, summary},
-    },
+    prepare::{exams::download, import_flags::ColumnFlags, release::summary},
 };
 
 const PREVIEWED_MAX: usize = 50;
@@ -68,8 +64,6 @@ pub(crate) struct ApprovalFlags {
     /// Only show whom it would concern
     #[arg(long)]
     dry_run: bool,
-    #[command(flatten)]
-    officer: OfficerToken,
 }
 
 #[derive(Debug, Subcommand)]
@@ -198,8 +192,7 @@ impl ApprovalFlags {
         client: &Client,
         output: &Output,
     ) -> Result<(), Failure> {
-        let client = self.officer.on(client)?;
-        let approver = Approver::new(&client, output).dry_run(self.dry_run);
+        let approver = Approver::new(client, output).dry_run(self.dry_run);
         let Some(preview) = approver.review(preview, "Approve this?").await? else {
             return Ok(());
         };

@@ -9,10 +9,7 @@ use std::path::Path;
 
 use export::workbook::Layout;
 use ops_api::prepare::{
-    allotment::{
-        AllotJointly, AllotSeats, Allotment, Draw, JointDraw, PreviewAllotment, PreviewJointAllotment,
-        Unseat, UnseatCandidates,
-    },
+    allotment::{AllotJointly, Allotment, JointDraw, PreviewJointAllotment, Unseat, UnseatCandidates},
     exams::{
         CreateExam, ExamChange, ExamStep, ExportExam, GetExam, ListExams, ListSebFiles, NewExam, UpdateExam,
     },
@@ -81,12 +78,10 @@ pub(crate) async fn run(command: ExamCommand, client: &Client, output: &Output) 
         ExamCommand::Allot(options) => allot(options, client, output).await,
         ExamCommand::Unseat { name, among } => unseat(name, among, client, output).await,
         ExamCommand::Export(options) => export(options, client, output).await,
-        ExamCommand::Closing(ClosingCommand::TakeBack {
-            name,
-            folder,
-            officer,
-        }) if publications::folder::is_set(&folder) => {
-            publications::take_back(&name, &folder, &officer.on(client)?, output).await
+        ExamCommand::Closing(ClosingCommand::TakeBack { name, folder })
+            if publications::folder::is_set(&folder) =>
+        {
+            publications::take_back(&name, &folder, client, output).await
         }
         ExamCommand::Closing(command) => closings::run(command, client, output).await,
         ExamCommand::Result(command) => results::run(command, client, output).await,
@@ -126,11 +121,6 @@ async fn seb_files(options: SebOptions, client: &Client, output: &Output) -> Res
             screen_reader,
         })
         .await?;
-    if files.iter().any(|one| one.screen_reader != screen_reader) {
-        return Err(Failure::Other(
-            "the main server has no files for screen readers yet; upgrade it to 0.6.0".into(),
-        ));
-    }
     if files.is_empty() {
         return Err(Failure::Other(format!(
             "no exam server{within} has this exam yet; plan a sitting{within}, and let the exam servers join"
@@ -145,7 +135,7 @@ async fn seb_files(options: SebOptions, client: &Client, output: &Output) -> Res
     }
     output.show(&files, |files| view::seb_files(files))?;
     output.note(if screen_reader {
-        "exam servers from 0.6.0 on take these files, and only from candidates with the need `reader`"
+        "exam servers take these files only from candidates with the need `reader`"
     } else {
         "NVDA and JAWS do not work with these files; --screen-reader writes theirs"
     });
@@ -205,33 +195,19 @@ async fn allot(mut options: AllotOptions, client: &Client, output: &Output) -> R
     Ok(())
 }
 
-/// Allots the seats at random, or previews the allotment. A single exam without `--venue` uses the older operation,
-/// which a centre of 0.5.0 also has.
+/// Allots the seats at random, or previews the allotment.
 async fn draw(options: &AllotOptions, seed: u64, client: &Client) -> Result<Vec<Allotment>, Failure> {
-    let spare_percent = options.spare;
-    let ([name], []) = (options.names.as_slice(), options.venue.as_slice()) else {
-        let body = JointDraw {
-            exams: options.names.clone(),
-            venues: options.venue.clone(),
-            seed,
-            spare_percent,
-        };
-        return Ok(if options.dry_run {
-            client.call(PreviewJointAllotment { body }).await?
-        } else {
-            client.call(AllotJointly { body }).await?
-        });
+    let body = JointDraw {
+        exams: options.names.clone(),
+        venues: options.venue.clone(),
+        seed,
+        spare_percent: options.spare,
     };
-    let (exam, body) = (name.clone(), Draw { seed, spare_percent });
-    let only = if options.dry_run {
-        client.call(PreviewAllotment { exam, body }).await?
+    if options.dry_run {
+        client.call(PreviewJointAllotment { body }).await
     } else {
-        client.call(AllotSeats { exam, body }).await?
-    };
-    Ok(vec![Allotment {
-        exam: name.clone(),
-        ..only
-    }])
+        client.call(AllotJointly { body }).await
+    }
 }
 
 fn warn_of_allotment(allotment: &Allotment, output: &Output) {

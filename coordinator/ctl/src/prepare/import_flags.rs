@@ -1,4 +1,4 @@
-//! The flags shared by all commands that read a paper or a roster.
+//! The flags shared by all commands that read a paper or a list.
 
 use std::io::Read;
 
@@ -73,8 +73,7 @@ impl PaperFlags {
         Some(self.mapping().to_string()).filter(|text| !text.is_empty())
     }
 
-    /// Returns the API's parameter `key_from_emphasis`. It is `None` rather than `false`, because earlier coordinators
-    /// do not know it.
+    /// Returns the API's parameter `key_from_emphasis`.
     pub(crate) fn key_from_emphasis(&self) -> Option<bool> {
         self.key_from_emphasis.then_some(true)
     }

@@ -1,5 +1,4 @@
-//! `parikshactl paper release|schedule|unschedule|withdraw|deal|fetch-share|holders` and `parikshactl officer`:
-//! the commands for releasing papers, and for the officers who approve that.
+//! `parikshactl paper release|schedule|unschedule|withdraw|deal|fetch-share|holders`: the commands for releasing papers.
 
 pub(crate) mod preview;
 mod share_files;
@@ -8,13 +7,10 @@ use std::path::PathBuf;
 
 use clap::Subcommand;
 use ops_api::{
-    AddOfficer, Decided, OfficerRow, Operation, ScheduleRequest, WithdrawRequest,
+    Decided, Operation, ScheduleRequest, WithdrawRequest,
     access::approvals::ListRequests,
     prepare::{
-        papers::{
-            AppointOfficer, ListOfficers, ReleasePaper, RemoveOfficer, ScheduleRelease, UnscheduleRelease,
-            WithdrawPaper,
-        },
+        papers::{ReleasePaper, ScheduleRelease, UnscheduleRelease, WithdrawPaper},
         shares::{DealToAccounts, DealingRow, FetchShare, HolderRow, ListDealings, NewDealing},
         shifts::ReleaseWay,
         sittings::ListSittings,
@@ -27,7 +23,6 @@ use crate::{
     client::Client,
     dry_run,
     failure::Failure,
-    files::secret,
     output::{Output, table},
     times,
 };
@@ -39,14 +34,6 @@ const BY_SHARES: ReleaseWay = ReleaseWay {
     by_shares: true,
 };
 
-/// An officer's token for one command.
-#[derive(Debug, Clone, clap::Args)]
-pub(crate) struct OfficerToken {
-    /// The file with an officer's token; not needed after `login`
-    #[arg(long, value_name = "FILE", env = "PARIKSHA_OFFICER_TOKEN", hide = true)]
-    officer_token: Option<PathBuf>,
-}
-
 #[derive(Debug, Subcommand)]
 pub(crate) enum ReleaseCommand {
     /// Releases a paper now, so that candidates can read it; takes two officers
@@ -55,8 +42,6 @@ pub(crate) enum ReleaseCommand {
     Release {
         /// The paper's version, e.g. 1v1
         paper: String,
-        #[command(flatten)]
-        officer: OfficerToken,
         /// Only check that it is possible, and say what it would do
         #[arg(long)]
         dry_run: bool,
@@ -68,15 +53,11 @@ pub(crate) enum ReleaseCommand {
         /// When: +30m, or 2027-01-31T08:45
         #[arg(long, value_parser = times::moment)]
         at: times::Moment,
-        #[command(flatten)]
-        officer: OfficerToken,
     },
     /// Cancels a scheduled release
     Unschedule {
         /// The paper's version, e.g. 1v1
         paper: String,
-        #[command(flatten)]
-        officer: OfficerToken,
     },
     /// Withdraws a paper, so that nobody else can begin it; takes two officers
     ///
@@ -89,8 +70,6 @@ pub(crate) enum ReleaseCommand {
         /// Why, as candidates are told
         #[arg(long)]
         reason: String,
-        #[command(flatten)]
-        officer: OfficerToken,
         /// Only check that it is possible, and say what it would do
         #[arg(long)]
         dry_run: bool,
@@ -110,8 +89,6 @@ pub(crate) enum ReleaseCommand {
         /// How many of them are needed
         #[arg(long)]
         need: u8,
-        #[command(flatten)]
-        officer: OfficerToken,
         /// Only check that it is possible, and say what it would do
         #[arg(long)]
         dry_run: bool,
@@ -128,87 +105,30 @@ pub(crate) enum ReleaseCommand {
     Holders,
 }
 
-#[derive(Debug, Subcommand)]
-pub(crate) enum OfficerCommand {
-    /// Makes your own secret as an officer, in a file that you alone can read, and prints its hash; works offline
-    ///
-    /// Tell the hash to the officers who add you, yourself: who knows the secret can act in your name.
-    Secret {
-        /// The file to make; name it with --officer-token from then on
-        file: PathBuf,
-    },
-    /// Adds an officer by the hash of the secret that they made; from the first officer on papers need two
-    ///
-    /// Where there are two officers already, two of them must approve the new one by the same name and hash.
-    Add {
-        /// Their name, unique
-        name: String,
-        /// What `officer secret` printed for them. Without it the main server makes a token and prints it here, once: for the first two
-        /// officers alone
-        #[arg(long, value_name = "HASH")]
-        secret_hash: Option<String>,
-        #[command(flatten)]
-        officer: OfficerToken,
-    },
-    /// Removes an officer; where there are two, two must approve it
-    Remove {
-        /// Their name, as `officer list` shows it
-        name: String,
-        #[command(flatten)]
-        officer: OfficerToken,
-    },
-    /// Lists the officers
-    List,
-}
-
-impl OfficerToken {
-    /// Returns a copy of `client` that also sends the officer's token, if one was given.
-    pub(crate) fn on(&self, client: &Client) -> Result<Client, Failure> {
-        Ok(match self.read()? {
-            Some(token) => client.clone().with_officer(&token),
-            None => client.clone(),
-        })
-    }
-
-    pub(crate) fn read(&self) -> Result<Option<String>, Failure> {
-        let what = "an officer's token: one line, as `parikshactl officer secret FILE` writes it";
-        self.officer_token
-            .as_deref()
-            .map(|path| secret::read(path, what))
-            .transpose()
-    }
-}
-
 pub(crate) async fn run(command: ReleaseCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     match command {
-        ReleaseCommand::Release {
-            paper,
-            officer,
-            dry_run,
-        } => {
+        ReleaseCommand::Release { paper, dry_run } => {
             let (request, dry_run) = (ReleasePaper { paper: paper.clone() }, dry_run.then_some(RELEASED));
             let way = (paper.as_str(), ReleaseWay::default());
-            review_and_decide(request, way, dry_run, &officer.on(client)?, output).await
+            review_and_decide(request, way, dry_run, client, output).await
         }
-        ReleaseCommand::Schedule { paper, at, officer } => {
+        ReleaseCommand::Schedule { paper, at } => {
             let at = at.resolve_ms(&client.zone().await?, times::now_ms())?;
-            schedule(paper, at, &officer.on(client)?, output).await
+            schedule(paper, at, client, output).await
         }
-        ReleaseCommand::Unschedule { paper, officer } => {
-            let decided = officer.on(client)?.call(UnscheduleRelease { paper }).await?;
+        ReleaseCommand::Unschedule { paper } => {
+            let decided = client.call(UnscheduleRelease { paper }).await?;
             output.show(&decided, summary)
         }
         ReleaseCommand::Withdraw {
             paper,
             reason,
-            officer,
             dry_run,
-        } => withdraw(paper, reason, dry_run, &officer.on(client)?, output).await,
+        } => withdraw(paper, reason, dry_run, client, output).await,
         ReleaseCommand::Deal {
             paper,
             to,
             need,
-            officer,
             dry_run,
         } => {
             let body = NewDealing { holders: to, need };
@@ -217,14 +137,7 @@ pub(crate) async fn run(command: ReleaseCommand, client: &Client, output: &Outpu
                 body,
             };
             let way = (paper.as_str(), BY_SHARES);
-            review_and_decide(
-                request,
-                way,
-                dry_run.then_some(DEALT),
-                &officer.on(client)?,
-                output,
-            )
-            .await
+            review_and_decide(request, way, dry_run.then_some(DEALT), client, output).await
         }
         ReleaseCommand::FetchShare { paper, out } => {
             share_files::write_own(&out, &client.call(FetchShare { paper }).await?, output)
@@ -349,75 +262,6 @@ async fn schedule(paper: String, at: i64, client: &Client, output: &Output) -> R
         }
     }
     Ok(())
-}
-
-pub(crate) async fn officers(
-    command: OfficerCommand,
-    client: &Client,
-    output: &Output,
-) -> Result<(), Failure> {
-    match command {
-        // This is handled by `run_offline`.
-        OfficerCommand::Secret { .. } => Ok(()),
-        OfficerCommand::Add {
-            name,
-            secret_hash,
-            officer,
-        } => {
-            let body = AddOfficer { name, secret_hash };
-            let answer = officer.on(client)?.call(AppointOfficer { body }).await?;
-            explain_new_officer(client, output).await;
-            if answer.1.token.is_some() {
-                // Keep the summary off stdout, so that `> FILE` captures only the token.
-                output.note(&summary(&answer.0));
-                output.note(
-                    "the token is shown once: write it to a file that only this officer can read. Whoever sees it can act as \
-                     this officer: better let them make it themselves (parikshactl officer secret) and add them by its hash",
-                );
-            }
-            output.show(&answer, |(decided, row)| match &row.token {
-                Some(token) => token.clone(),
-                None => summary(decided),
-            })
-        }
-        OfficerCommand::Remove { name, officer } => {
-            let decided = officer.on(client)?.call(RemoveOfficer { officer: name }).await?;
-            output.show(&decided, summary)
-        }
-        OfficerCommand::List => {
-            let rows = client.call(ListOfficers {}).await?;
-            output.show(&rows, |rows| {
-                let line = |row: &OfficerRow| {
-                    let state = if row.removed { "removed" } else { "active" };
-                    let since = times::shown(row.since);
-                    vec![row.name.clone(), since, state.to_owned(), row.fingerprint.clone()]
-                };
-                table(
-                    &["officer", "since", "state", "fingerprint"],
-                    rows.iter().map(line),
-                )
-            })
-        }
-    }
-}
-
-/// Warns about the consequences of adding an officer. If the centre is too old or a call fails, it prints nothing.
-pub(crate) async fn explain_new_officer(client: &Client, output: &Output) {
-    if client
-        .call(ops_api::machines::one_pc::GetInstallation {})
-        .await
-        .is_ok_and(|one| one.approves_alone)
-    {
-        return output.warn("once two officers have activated their accounts, every approval takes both, each with an authenticator app. That cannot be undone");
-    }
-    let mut officers = client.call(ListOfficers {}).await.unwrap_or_default();
-    officers.retain(|row| !row.removed);
-    if let [only] = &officers[..] {
-        output.warn(&format!(
-            "from now on it takes two officers to release a paper, close an exam or publish, and {0} is the only one. Add a second, or go back with: parikshactl account remove \"{0}\"",
-            only.name
-        ));
-    }
 }
 
 /// Describes the outcome of an approval: that the action is done, or how a second officer can approve it.

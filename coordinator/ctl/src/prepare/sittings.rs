@@ -9,7 +9,7 @@ pub(crate) mod warnings;
 
 use clap::Subcommand;
 use ops_api::{
-    CreateSitting, PlannedSitting, SittingRow,
+    CreateSitting, PlannedSitting,
     exam_day::amendments::{GetSitting, ListCodes},
     prepare::sittings::{
         ListLostSittings, ListSittings, PlanSitting, Replan, ReplanSitting, TakeBackSitting,
@@ -19,7 +19,12 @@ use protocol::ids::SittingId;
 
 pub(crate) use self::change::next_steps;
 use crate::{
-    client::Client, exam_day::write_off, failure::Failure, mark::stored_scores, output::Output, times,
+    client::Client,
+    exam_day::write_off,
+    failure::Failure,
+    mark::stored_scores::{self, analysis, export},
+    output::Output,
+    times,
 };
 
 #[derive(Debug, Subcommand)]
@@ -66,7 +71,20 @@ pub(crate) enum SittingCommand {
     ///
     /// The table `events` has each answer with its time, also those that were changed later. It is refused until the exam is
     /// closed. `exam results` has the results.
-    Export(stored_scores::RecordsOptions),
+    ///
+    /// A sitting with scores that version 0.8.0 or an earlier one stored also gets `results`, `responses` and manifest.json.
+    Export(export::ExportOptions),
+    /// Shows how hard each question of a closed sitting was, and whether it told strong candidates from weak
+    ///
+    /// The terminal and a workbook get a summary. JSON has every answer's count, also by district.
+    Analyse(analysis::AnalysisOptions),
+    /// Checks that every candidate and every confirmed answer is accounted for
+    ///
+    /// The report must end with `balances`. Otherwise it lists the differences by candidate, and the exit code is 6.
+    Reconcile {
+        /// The sitting's number
+        sitting: SittingId,
+    },
     /// Lists the sittings and changes that exam servers have and the main server has lost: it was restored from an older backup
     Lost,
     /// Plans a lost sitting again, as it was, and restores its lost changes
@@ -97,11 +115,8 @@ pub(crate) struct Plan {
     #[arg(long, alias = "district", value_delimiter = ',')]
     districts: Vec<String>,
     /// The exam whose candidates sit it
-    #[arg(long, conflicts_with = "batch", required_unless_present = "districts")]
-    exam: Option<String>,
-    /// Only candidates of this batch
-    #[arg(long, default_value = "", hide = true)]
-    batch: String,
+    #[arg(long)]
+    exam: String,
     /// The newest version of the exam server's program that may serve it
     #[arg(long, value_name = "VERSION", default_value = "")]
     node_max: String,
@@ -165,7 +180,9 @@ pub(crate) async fn run(command: SittingCommand, client: &Client, output: &Outpu
         ),
         SittingCommand::Resit(options) => resit::run(options, client, output).await,
         SittingCommand::WriteOff(options) => write_off::run(options, client, output).await,
-        SittingCommand::Export(options) => stored_scores::export::records(&options, client, output).await,
+        SittingCommand::Export(options) => export::run(&options, client, output).await,
+        SittingCommand::Analyse(options) => analysis::run(&options, client, output).await,
+        SittingCommand::Reconcile { sitting } => stored_scores::run(sitting, client, output).await,
         SittingCommand::Lost => {
             let rows = client.call(ListLostSittings {}).await?;
             if rows.is_empty() {
@@ -198,8 +215,8 @@ async fn create(plan: Plan, client: &Client, output: &Output) -> Result<(), Fail
         } else {
             plan.districts
         },
-        exam: plan.exam,
-        batch: plan.batch,
+        exam: Some(plan.exam),
+        batch: String::new(),
         node_max: plan.node_max,
         reserve: plan.reserve.clone(),
     };
@@ -254,27 +271,12 @@ async fn replan(plan: NewPlan, client: &Client, output: &Output) -> Result<(), F
 }
 
 fn warn(PlannedSitting { sitting, warnings }: &PlannedSitting, output: &Output) {
-    if sitting.candidates == 0 {
-        output.note(&nobody(sitting));
+    if let Some(exam) = sitting.exam.as_ref().filter(|_| sitting.candidates == 0) {
+        output.note(&format!(
+            "no candidate of {exam} has this sitting yet; parikshactl exam show {exam} says what comes next"
+        ));
     }
     for warning in warnings {
         output.warn(&warnings::describe(warning, sitting));
     }
-}
-
-/// Returns the note for a sitting that has no candidates yet.
-fn nobody(row: &SittingRow) -> String {
-    if let Some(exam) = &row.exam {
-        return format!(
-            "no candidate of {exam} has this sitting yet; parikshactl exam show {exam} says what comes next"
-        );
-    }
-    let of = match row.batch.as_str() {
-        "" => String::new(),
-        batch => format!(" of batch `{batch}` (capitals matter)"),
-    };
-    format!(
-        "no candidate{of} is registered in {} yet: nobody can sit this",
-        row.districts.join(", ")
-    )
 }

@@ -51,7 +51,7 @@ pub(crate) async fn run(
     output: &Output,
 ) -> Result<(), Failure> {
     match command {
-        PublicationCommand::Publish(options) => publish(&options, &options.officer.on(client)?, output).await,
+        PublicationCommand::Publish(options) => publish(&options, client, output).await,
         PublicationCommand::Publications(options) => list(&options, client, output).await,
     }
 }

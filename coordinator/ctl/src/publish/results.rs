@@ -67,12 +67,12 @@ async fn rules(options: &RulesOptions, client: &Client, output: &Output) -> Resu
     let Some(file) = &options.file else {
         return output.show(&client.call(ListRules { exam }).await?, |rows| view::rules(rows));
     };
-    let (body, client) = (read_rules(file)?, options.officer.on(client)?);
+    let body = read_rules(file)?;
     let request = PreviewRules {
         exam: exam.clone(),
         body: body.clone(),
     };
-    let approver = Approver::new(&client, output).dry_run(options.dry_run);
+    let approver = Approver::new(client, output).dry_run(options.dry_run);
     let Some(preview) = approver.review(request, "Set these rules?").await? else {
         return Ok(());
     };
@@ -81,13 +81,13 @@ async fn rules(options: &RulesOptions, client: &Client, output: &Output) -> Resu
 }
 
 async fn order(kind: Hold, options: OrderOptions, client: &Client, output: &Output) -> Result<(), Failure> {
-    let (exam, client) = (options.exam, options.officer.on(client)?);
+    let exam = options.exam;
     let parse = |bytes: &[u8]| OrderFile::read(bytes, &options.columns.mapping());
     let Numbers {
         mut candidates,
         applications,
     } = match &options.file {
-        Some(path) => adjustments::read_file(path, parse, &exam, (&client, output))
+        Some(path) => adjustments::read_file(path, parse, &exam, (client, output))
             .await?
             .numbers(),
         None => Numbers::default(),
@@ -104,7 +104,7 @@ async fn order(kind: Hold, options: OrderOptions, client: &Client, output: &Outp
         exam: exam.clone(),
         body: body.clone(),
     };
-    let approver = Approver::new(&client, output).dry_run(options.dry_run);
+    let approver = Approver::new(client, output).dry_run(options.dry_run);
     let Some(preview) = approver.review(request, &format!("Approve this {kind}?")).await? else {
         return Ok(());
     };

@@ -5,8 +5,6 @@ use std::path::PathBuf;
 use clap::{ArgGroup, Subcommand};
 use protocol::ids::{CandidateId, SittingId};
 
-use crate::prepare::release::OfficerToken;
-
 #[derive(Debug, Subcommand)]
 pub(crate) enum ClosingCommand {
     /// Closes an exam: writes and signs its answer sheets, and opens its answer keys; takes two officers
@@ -30,8 +28,6 @@ pub(crate) enum ClosingCommand {
         /// Their numbers, such as 1,2
         #[arg(long, required = true, value_delimiter = ',')]
         sittings: Vec<SittingId>,
-        #[command(flatten)]
-        officer: OfficerToken,
         /// Only check that it is possible, and say what it would do
         #[arg(long)]
         dry_run: bool,
@@ -46,8 +42,6 @@ pub(crate) enum ClosingCommand {
         /// What `exam close --out` wrote last, or what `exam publish --out` wrote
         #[arg(value_name = "DIR")]
         folder: PathBuf,
-        #[command(flatten)]
-        officer: OfficerToken,
     },
     /// Checks the signatures, sheets and names of a closing; works offline
     ///
@@ -72,8 +66,6 @@ pub(crate) struct CloseOptions {
     /// The six digits in your authenticator app. They may lapse during a long preview [default: asked for after it, or a line on stdin]
     #[arg(long, value_name = "DIGITS")]
     pub(super) code: Option<String>,
-    #[command(flatten)]
-    pub(super) officer: OfficerToken,
 }
 
 #[derive(Debug, Subcommand)]
@@ -162,8 +154,6 @@ pub(crate) struct AddOptions {
     /// Write the board's folder here, if yours is the second approval
     #[arg(long, value_name = "DIR")]
     pub(super) out: Option<PathBuf>,
-    #[command(flatten)]
-    pub(super) officer: OfficerToken,
 }
 
 fn yes_or_no(text: &str) -> Result<bool, &'static str> {

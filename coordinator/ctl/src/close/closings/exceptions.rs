@@ -24,7 +24,7 @@ struct Listed {
 pub(super) async fn run(command: ExceptionCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     match command {
         ExceptionCommand::List { name } => list(&name, client, output).await,
-        ExceptionCommand::Add(options) => add(&options, &options.officer.on(client)?, output).await,
+        ExceptionCommand::Add(options) => add(&options, client, output).await,
     }
 }
 

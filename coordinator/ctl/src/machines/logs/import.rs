@@ -66,8 +66,7 @@ pub(crate) async fn run(path: &Path, client: &Client, output: &Output) -> Result
         };
         logs.iter().map(line).collect::<Vec<_>>().join("\n")
     })?;
-    // The frames are already imported, so it is only a warning if this call fails, for example because the centre runs
-    // an older version.
+    // The frames are already imported, so it is only a warning if this call fails.
     match client.call(FinishLogImport { body: ends }).await {
         Ok(finished) => {
             finished

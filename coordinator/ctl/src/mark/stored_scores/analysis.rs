@@ -1,12 +1,11 @@
-//! `parikshactl sitting analyse` prints or saves a sitting's item analysis.
+//! `parikshactl sitting analyse` prints or saves a closed sitting's item analysis.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use export::analysis::{HEADER, row, workbook};
-use ops_api::{AnalysisRow, mark::stored_scores::AnalyseItems};
+use ops_api::{AnalysisRow, mark::analysis::AnalyseItems};
 use protocol::ids::SittingId;
 
-use super::warnings;
 use crate::{
     client::Client,
     failure::Failure,
@@ -18,26 +17,29 @@ use crate::{
 /// The number of most frequent responses shown in each row of the table.
 const GIVEN_SHOWN: usize = 6;
 
-pub(super) async fn analyse(
+#[derive(Debug, clap::Args)]
+pub(crate) struct AnalysisOptions {
+    /// The sitting's number
     sitting: SittingId,
+    /// Use this version of the answer key [default: the newest]
+    #[arg(long)]
     key_version: Option<u16>,
-    out: Option<&Path>,
-    client: &Client,
-    output: &Output,
-) -> Result<(), Failure> {
+    /// Into a file (created with mode 0600): everything as JSON, or the table as a workbook where the name ends in .xlsx
+    #[arg(long, value_name = "FILE")]
+    out: Option<PathBuf>,
+}
+
+pub(crate) async fn run(options: &AnalysisOptions, client: &Client, output: &Output) -> Result<(), Failure> {
     let request = AnalyseItems {
-        sitting,
-        key_version,
-        count_late: None,
+        sitting: options.sitting,
+        key_version: options.key_version,
         item: None,
     };
     let report = output.spin("analysing", client.call(request)).await?;
-    match out {
-        Some(out) => save(&report, out, output)?,
-        None => output.show(&report, text)?,
+    match &options.out {
+        Some(out) => save(&report, out, output),
+        None => output.show(&report, text),
     }
-    warnings::fetch(sitting, key_version, client, output).await;
-    Ok(())
 }
 
 fn save(report: &AnalysisRow, out: &Path, output: &Output) -> Result<(), Failure> {
@@ -76,7 +78,7 @@ fn text(report: &AnalysisRow) -> String {
     }
     let items = lines.join("\n");
     format!(
-        "sitting {}, answer key version {}, {}: {} candidates; --json or --out has the districts and every response\n{items}",
-        report.sitting, report.key_version, report.policy, report.candidates
+        "sitting {}, answer key version {}: {} candidates; --json or --out has the districts and every response\n{items}",
+        report.sitting, report.key_version, report.candidates
     )
 }

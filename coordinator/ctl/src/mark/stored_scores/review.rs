@@ -1,17 +1,35 @@
-//! `parikshactl marks review` and `marks decide` (formerly under `result`), for answers that cannot be scored
-//! automatically.
+//! `parikshactl marks review` and `marks decide`, for answers that cannot be scored automatically.
 
 use ops_api::{
     Decide, DecisionRow, ReviewRow,
-    mark::stored_scores::{DecideReview, ListReviews},
+    mark::review::{DecideReview, ListReviews},
 };
 use papers::plural::counted;
-use protocol::ids::SittingId;
+use protocol::ids::{CandidateId, ItemNo, SittingId};
 
-use super::{sets, warnings};
 use crate::{client::Client, failure::Failure, output::Output, times};
 
-pub(super) async fn list(sitting: SittingId, client: &Client, output: &Output) -> Result<(), Failure> {
+#[derive(Debug, clap::Args)]
+pub(crate) struct DecisionOptions {
+    /// The sitting's number
+    sitting: SittingId,
+    /// The candidate's number
+    candidate: CandidateId,
+    /// The question's number in the paper
+    #[arg(value_name = "QUESTION")]
+    item: ItemNo,
+    /// The answer that counts, by its id in `marks review`
+    #[arg(long, value_name = "ID", required_unless_present = "marks")]
+    answer: Option<String>,
+    /// The marks for an answer that the key cannot judge
+    #[arg(long)]
+    marks: Option<String>,
+    /// The reason, for the record: up to 130 letters of Marathi or Hindi, 390 of English
+    #[arg(long)]
+    reason: String,
+}
+
+pub(crate) async fn list(sitting: SittingId, client: &Client, output: &Output) -> Result<(), Failure> {
     let rows = output
         .spin("reading the answers", client.call(ListReviews { sitting }))
         .await?;
@@ -26,30 +44,22 @@ pub(super) async fn list(sitting: SittingId, client: &Client, output: &Output) -
     })
 }
 
-pub(super) async fn decide(
-    sitting: SittingId,
-    request: &Decide,
+pub(crate) async fn decide(
+    options: DecisionOptions,
     client: &Client,
     output: &Output,
 ) -> Result<(), Failure> {
-    let row = client
-        .call(DecideReview {
-            sitting,
-            body: request.clone(),
-        })
-        .await?;
-    output.show(&row, |row| case(sitting, row))?;
-    let all = sets::list(sitting, client).await.unwrap_or_default();
-    let can_be_scored = |set: &&ops_api::ScoreSetRow| {
-        set.warnings
-            .iter()
-            .all(|one| one.kind != ops_api::WarningKind::Mediums)
+    let sitting = options.sitting;
+    let body = Decide {
+        candidate: options.candidate,
+        item: options.item,
+        answer: options.answer,
+        marks: options.marks,
+        reason: options.reason,
     };
-    if let Some(current) = sets::select(&all, None).filter(can_be_scored) {
-        let score = warnings::score_again(sitting, &current.policy);
-        output.note(&format!("It counts once the sitting is scored again: {score}"));
-    }
-    Ok(())
+    output.show(&client.call(DecideReview { sitting, body }).await?, |row| {
+        case(sitting, row)
+    })
 }
 
 fn case(sitting: SittingId, row: &ReviewRow) -> String {

@@ -8,7 +8,7 @@ use import::mapping::ColumnMapping;
 use protocol::ids::{CandidateId, SittingId};
 
 use crate::{
-    prepare::{import_flags::PaperFlags, papers::test_banks::KeptKey, release::OfficerToken},
+    prepare::{import_flags::PaperFlags, papers::test_banks::KeptKey},
     times::{self, Moment},
 };
 
@@ -121,8 +121,6 @@ pub(crate) enum TestCommand {
         test: String,
         /// The name of the examiner's account
         examiner: String,
-        #[command(flatten)]
-        officer: OfficerToken,
     },
 }
 

@@ -6,7 +6,6 @@ use clap::{ArgGroup, Subcommand};
 
 use crate::{
     close::closings::ClosingCommand,
-    prepare::release::OfficerToken,
     publish::{publications::PublicationCommand, results::ExamResultCommand},
     times,
 };
@@ -156,8 +155,6 @@ pub(crate) struct ScheduleOptions {
     /// Only show when each paper would be released
     #[arg(long)]
     pub(super) dry_run: bool,
-    #[command(flatten)]
-    pub(super) officer: OfficerToken,
 }
 
 fn minutes(text: &str) -> Result<u16, String> {

@@ -18,8 +18,7 @@ pub(super) async fn run(options: ScheduleOptions, client: &Client, output: &Outp
             minutes_before: options.before,
         },
     );
-    let client = options.officer.on(client)?;
-    let approver = Approver::new(&client, output).dry_run(options.dry_run);
+    let approver = Approver::new(client, output).dry_run(options.dry_run);
     let request = PreviewReleases {
         exam: exam.clone(),
         body: body.clone(),

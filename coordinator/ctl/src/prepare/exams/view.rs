@@ -139,7 +139,7 @@ pub(super) fn detail(detail: &ExamDetail, blockers: &[String]) -> String {
             .map(|text| format!("the result cannot be published: {}", printable(text))),
     );
     let next = if detail.unmatched.iter().any(|one| one.loses_questions) {
-        sittings::warnings::matching_advice(Some(&exam.name))
+        sittings::warnings::matching_advice(&exam.name)
     } else {
         next_step(exam)
     };

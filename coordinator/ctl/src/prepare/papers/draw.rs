@@ -13,7 +13,7 @@ use crate::{
     failure::Failure,
     files,
     output::{Output, table},
-    prepare::release::{OfficerToken, summary},
+    prepare::release::summary,
     times,
 };
 
@@ -57,8 +57,6 @@ pub(crate) struct DrawOptions {
     /// Allow used questions, if the others are too few
     #[arg(long)]
     reuse: bool,
-    #[command(flatten)]
-    officer: OfficerToken,
     /// Only say whether there are enough questions
     #[arg(long)]
     dry_run: bool,
@@ -69,7 +67,7 @@ pub(crate) struct DrawOptions {
 
 pub(super) async fn run(command: DrawCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     match command {
-        DrawCommand::Draw(options) => draw(&options.officer.on(client)?, options, output).await,
+        DrawCommand::Draw(options) => draw(client, options, output).await,
         DrawCommand::Draws => output.show(&client.call(ListDraws {}).await?, |all| {
             table(
                 &["draw", "title", "approved", "sources", "papers"],

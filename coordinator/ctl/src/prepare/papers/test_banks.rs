@@ -18,10 +18,7 @@ use crate::{
     client::Client,
     failure::Failure,
     output::{Output, printable},
-    prepare::{
-        import_flags::PaperFlags,
-        release::{OfficerToken, summary},
-    },
+    prepare::{import_flags::PaperFlags, release::summary},
 };
 
 #[derive(Debug, clap::Subcommand)]
@@ -44,8 +41,6 @@ pub(crate) enum BankCommand {
     Share {
         #[command(flatten)]
         file: Box<FileOptions>,
-        #[command(flatten)]
-        officer: OfficerToken,
     },
     /// Ends the sharing of a bank; takes two officers
     ///
@@ -53,8 +48,6 @@ pub(crate) enum BankCommand {
     Unshare {
         /// The bank's number, as `paper banks` shows it
         bank: u32,
-        #[command(flatten)]
-        officer: OfficerToken,
     },
     /// Lists the shared banks and your own, or the questions of one
     Banks {
@@ -107,16 +100,15 @@ pub(super) async fn run(command: BankCommand, client: &Client, output: &Output) 
         BankCommand::Keep { file, keep_key } => {
             save(client, &file, (request(&file)?, keep_key), output).await
         }
-        BankCommand::Share { file, officer } => {
+        BankCommand::Share { file } => {
             let request = SaveBank {
                 share: true,
                 ..request(&file)?
             };
-            save(&officer.on(client)?, &file, (request, None), output).await
+            save(client, &file, (request, None), output).await
         }
-        BankCommand::Unshare { bank, officer } => {
-            let client = officer.on(client)?;
-            let decided = Approver::new(&client, output)
+        BankCommand::Unshare { bank } => {
+            let decided = Approver::new(client, output)
                 .approve(UnshareBank { bank })
                 .await?;
             output.show(&decided, summary)

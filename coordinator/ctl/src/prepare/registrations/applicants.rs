@@ -19,6 +19,7 @@ use crate::{
         import_flags::ColumnFlags,
         unknown_values::{self, MeansFlags},
     },
+    times,
 };
 
 /// At most this many changes, and this many differing spellings of names, are printed for one exam.
@@ -56,7 +57,7 @@ pub(super) struct List {
 struct Report<'a> {
     #[serde(flatten)]
     summary: &'a Summary,
-    /// The number of people imported, as in a roster's report. It is 0 in a preview.
+    /// The number of people imported. It is 0 in a preview.
     imported: usize,
     codes_made: usize,
     codes_file: Option<&'a Path>,
@@ -77,6 +78,7 @@ impl List {
             district: flags.district,
             answers: flags.means.answers,
             replace_codes: false,
+            today: times::today(),
         };
         Self { path, options }
     }

@@ -1,51 +1,16 @@
-//! The arguments of `parikshactl roster`, and of the `candidate` commands that work on a whole list.
+//! The arguments of the `parikshactl candidate` commands that work on a whole list.
 
 use std::path::PathBuf;
 
 use clap::Subcommand;
-use protocol::ids::SittingId;
 
 use super::{applicants::ExamFlags, cards::CardsOptions};
 use crate::prepare::import_flags::ColumnFlags;
 
-#[derive(Debug, Subcommand)]
-pub(crate) enum RosterCommand {
-    /// Imports candidates from a CSV file, a spreadsheet (.xlsx) or a OneRoster zip
-    ///
-    /// The first line of a CSV file or spreadsheet names its columns: number, name, roll, district, batch, disability,
-    /// extra_minutes_per_hour, access_code, slot, centre, hall, seat, needs, medium, electives; number is required, and name and district
-    /// for who is new. Needs are scribe, letters, contrast and reader, with commas between them.
-    ///
-    /// Nothing is imported while any line has an error, unless --partial is given. A candidate without an access_code
-    /// in the file who is not registered yet gets a new code; these are written to --codes, once: the main server keeps
-    /// only a keyed hash. A registered candidate keeps the code they have.
-    Import {
-        #[command(flatten)]
-        flags: Box<Import>,
-        /// The file corrects the names of people who sat these sittings: their results take the names and roll numbers that it changes
-        #[arg(
-            long,
-            value_name = "SITTINGS",
-            value_delimiter = ',',
-            conflicts_with = "replace_codes"
-        )]
-        correct_results: Vec<SittingId>,
-    },
-    /// Shows what an import of the file would change, and its errors; changes nothing
-    Preview {
-        /// The file
-        file: PathBuf,
-        #[command(flatten)]
-        columns: ColumnFlags,
-    },
-    /// Prints the first line of a roster: the names of its columns
-    Template,
-}
-
 /// The commands of `parikshactl candidate` that work on a whole list.
 #[derive(Debug, Subcommand)]
 pub(crate) enum ListCommand {
-    /// Registers a list of applicants for exams, from a CSV file or a workbook
+    /// Registers a list of applicants for exams, from a CSV file, a workbook or a OneRoster zip
     ///
     /// The column `application` identifies each person, and new people get candidate numbers. Other columns are name, district, exam,
     /// preference, medium, electives, category, disability, needs, gender, `date_of_birth` and `mothers_name`. People whom the file

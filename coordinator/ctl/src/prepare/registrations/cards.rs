@@ -10,7 +10,7 @@ use std::path::PathBuf;
 
 use export::cards::{Addresses, CardRun, CardsError, Codes, venue_files};
 use ops_api::{
-    machines::{districts::ListDistricts, members::ListNodes},
+    machines::members::ListNodes,
     prepare::{
         cards::{CARDS_READ_MAX, CardSelection, VenueCards},
         sittings::ListSittings,
@@ -143,7 +143,7 @@ pub(super) async fn run(options: CardsOptions, client: &Client, output: &Output)
     }
     let heading = Heading::new(options.language, instructions(&options)?, options.filing());
     let mut photos = options.photos.as_deref().map(Photos::list).transpose()?;
-    let codes = codes(&options, client).await?;
+    let codes = codes(&options)?;
     let people_in_files = codes.people();
     let addresses = match options.address.clone() {
         Some(address) => Addresses::everywhere(address)?,
@@ -209,7 +209,7 @@ async fn typeset(
         for some in people.chunks(CARDS_READ_MAX) {
             for mut ready in run.cards::<Failure>(client, some).await? {
                 if let Some(photos) = &mut photos {
-                    photos.attach(&mut ready)?;
+                    photos.attach(&mut ready);
                 }
                 let file = match heading.filing {
                     Filing::Each => ready.file_name,
@@ -229,10 +229,10 @@ async fn typeset(
     Ok(typeset.unwrap_or_default())
 }
 
-async fn codes(options: &CardsOptions, client: &Client) -> Result<Codes, Failure> {
-    let (districts, mut codes) = (client.call(ListDistricts {}).await?, Codes::default());
+fn codes(options: &CardsOptions) -> Result<Codes, Failure> {
+    let mut codes = Codes::default();
     for path in options.files.iter().chain(&options.codes) {
-        let added = codes.add(&input::read(path)?, &districts, &options.columns.mapping());
+        let added = codes.add(&input::read(path)?, &options.columns.mapping());
         added.map_err(|errors| Failure::Input {
             message: format!("{} has errors; no cards were made", path.display()),
             errors,

@@ -1,25 +1,22 @@
 //! `parikshactl candidate correct` treats its flags as a file of one row, so that a correction follows the same rules
-//! as an import. The correction is applied to the roster, to the candidate's exams, or to both.
+//! as an import.
 
-mod registration;
-
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use clap::ArgGroup;
-use lists::roster_file::{Registrations, RosterFile};
+use export::access_codes;
+use lists::application_file::{self, Code, Known};
 use ops_api::{
-    PastSitting,
-    by_batch::roster::ListCandidates,
-    machines::districts::ListDistricts,
+    InputError,
     prepare::{
         candidates::{CandidateRecord, GetCandidate},
-        registrations::{CorrectRegistration, Corrected},
+        registrations::{self, CorrectRegistration, Corrected},
     },
 };
-use protocol::ids::{CandidateId, SittingId};
+use protocol::{ids::CandidateId, roster::access_code};
 
-use super::{ImportOptions, ImportReport, import, past};
-use crate::{client::Client, failure::Failure, output::Output, prepare::sittings, times};
+use super::{applicants::described, write_codes_file};
+use crate::{client::Client, failure::Failure, output::Output};
 
 #[derive(Debug, clap::Args)]
 #[command(group(ArgGroup::new("change").required(true).multiple(true)))]
@@ -38,9 +35,6 @@ pub(crate) struct Correction {
     /// The district's name. Somebody who sits an exam moves when it is over
     #[arg(long, group = "change")]
     district: Option<String>,
-    /// The batch; "" for none
-    #[arg(long, group = "change", hide = true)]
-    batch: Option<String>,
     /// Extra time, from 0 to 60
     #[arg(long, group = "change", value_name = "MINUTES")]
     extra_minutes_per_hour: Option<String>,
@@ -54,8 +48,8 @@ pub(crate) struct Correction {
     #[arg(long, group = "change")]
     electives: Option<String>,
     /// The exam centre where they sit; "" for none
-    #[arg(long = "venue", value_name = "NAME", group = "change")]
-    centre: Option<String>,
+    #[arg(long, value_name = "NAME", group = "change")]
+    venue: Option<String>,
     /// The room in it; "" for none
     #[arg(long, group = "change")]
     hall: Option<String>,
@@ -83,243 +77,139 @@ pub(crate) struct Correction {
     /// Makes a new access code and writes it to this new file; the printed code stops working
     #[arg(long, group = "change", value_name = "OUT.csv")]
     new_code: Option<PathBuf>,
-    /// Also corrects the name and roll number in the results of these past sittings
-    #[arg(long, value_name = "SITTINGS", value_delimiter = ',', hide = true)]
-    correct_results: Vec<SittingId>,
 }
-
-/// The result of a correction of the roster and, where that applies, of the candidate's exams.
-#[derive(serde::Serialize)]
-struct Report {
-    #[serde(flatten)]
-    roster: ImportReport,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    exams: Option<Corrected>,
-}
-
-type Fields<'a> = Vec<(&'static str, &'a str)>;
 
 pub(crate) async fn run(correction: Correction, client: &Client, output: &Output) -> Result<(), Failure> {
-    let number = correction.candidate;
-    let record = match client
-        .call(GetCandidate {
-            candidate: number,
-            sitting: None,
-        })
-        .await
-    {
-        // On a refusal, go on to correct the roster, whose refusal is more informative. An older centre has no exams
-        // anyway.
-        Err(Failure::Refused(_)) if correction.exam.is_none() => None,
-        answer => Some(answer?),
-    };
-    let in_exams = record
-        .as_ref()
-        .is_some_and(|record| record.registrations.iter().any(|one| one.removed.is_none()));
-    let in_roster =
-        |record: &CandidateRecord| record.in_roster && (record.candidate.removed.is_none() || !in_exams);
-    let for_roster = !(correction.shared_fields().is_empty() && correction.place_fields().is_empty())
-        || correction.batch.is_some()
-        || correction.new_code.is_some();
-    if let Some(record) =
-        record.filter(|record| correction.exam.is_some() || !in_roster(record) || (in_exams && !for_roster))
-    {
-        return registration::run(&correction, &record, client, output).await;
+    let candidate = correction.candidate;
+    let mut request = checked(&correction, client).await?;
+    if let Some(path) = &correction.new_code {
+        let record = client
+            .call(GetCandidate {
+                candidate,
+                sitting: None,
+            })
+            .await?;
+        request.body.access_code = Some(new_code(path, &record, request.body.patch.name.as_deref())?);
     }
-    if let Some((column, _)) = correction.exam_fields().first().filter(|_| !in_exams) {
-        return Err(Failure::Usage(format!(
-            "--{} is about an exam, and candidate {number} is in none",
-            column.replace('_', "-")
-        )));
-    }
-    let fields = [correction.shared_fields(), correction.exam_fields()].concat();
-    let request = if in_exams && (!fields.is_empty() || correction.new_code.is_some()) {
-        Some(registration::checked(&correction, &fields, client).await?)
-    } else {
-        None
-    };
-    correct_roster(&correction, request, client, output).await?;
-    if in_exams && !correction.place_fields().is_empty() {
-        output.note("their exams keep their own roll number, district, seat, medium and electives; add --exam to correct those");
+    let done = client.call(request).await?;
+    output.show(&done, |done| describe(&correction, done))?;
+    done.warnings.iter().for_each(|warning| output.warn(warning));
+    if done.outdates_card {
+        output.warn("their admit card is no longer right; make it again");
     }
     Ok(())
-}
-
-/// Corrects the roster entry, and then sends `request`, if any, to correct the candidate's exams. Both get the same new
-/// access code.
-async fn correct_roster(
-    correction: &Correction,
-    request: Option<CorrectRegistration>,
-    client: &Client,
-    output: &Output,
-) -> Result<(), Failure> {
-    let number = correction.candidate;
-    let options = ImportOptions {
-        refusal: format!("candidate {number} was not changed"),
-        repeat: "this command without --new-code".to_owned(),
-        partial: false,
-        replace_codes: correction.new_code.is_some(),
-        codes: correction.new_code.clone(),
-        correct_results: correction.correct_results.clone(),
-    };
-    let mut done = Report {
-        roster: import(correction.to_roster(client).await?, &options, client, output).await?,
-        exams: None,
-    };
-    if let Some(mut request) = request {
-        request.body.access_code.clone_from(&done.roster.first_code);
-        let corrected = client.call(request).await;
-        done.exams = Some(corrected.inspect_err(|_| {
-            output.note("the roster was corrected, but not their exams; repeat the command");
-        })?);
-    }
-    output.show(&done, |done| describe(number, done))?;
-    done.exams
-        .iter()
-        .for_each(|corrected| registration::warn(corrected, output));
-    warn_of_past(number, &done.roster, output);
-    if [
-        &correction.centre,
-        &correction.hall,
-        &correction.seat,
-        &correction.batch,
-    ]
-    .iter()
-    .any(|flag| flag.is_some())
-    {
-        sittings::warnings::of_shared_seats(client, output).await;
-    }
-    Ok(())
-}
-
-fn warn_of_past(number: CandidateId, done: &ImportReport, output: &Output) {
-    for PastSitting {
-        sitting, keeps_names, ..
-    } in &done.past
-    {
-        output.warn(&if *keeps_names {
-            format!(
-                "the results of sitting {sitting} keep the former name and roll number. To correct them: \
-                 parikshactl result correct-name {sitting} {number} --name NAME"
-            )
-        } else {
-            format!("the results of sitting {sitting} change too")
-        });
-    }
-}
-
-fn given<'a, const N: usize>(flags: [(&'static str, &'a Option<String>); N]) -> Fields<'a> {
-    flags
-        .into_iter()
-        .filter_map(|(column, cell)| Some((column, cell.as_deref()?)))
-        .collect()
 }
 
 impl Correction {
-    /// Returns the fields given on the command line that have one value across the roster and all exams.
-    fn shared_fields(&self) -> Fields<'_> {
-        given([
+    /// Returns the fields that the command line gives, each with the name of its column.
+    fn fields(&self) -> Vec<(&'static str, &str)> {
+        let flags = [
             ("name", &self.name),
             ("extra_minutes_per_hour", &self.extra_minutes_per_hour),
             ("needs", &self.needs),
-        ])
-    }
-
-    /// Returns the fields given on the command line that the roster and each exam store separately.
-    fn place_fields(&self) -> Fields<'_> {
-        given([
             ("roll", &self.roll),
             ("district", &self.district),
             ("medium", &self.medium),
             ("electives", &self.electives),
-            ("centre", &self.centre),
+            ("venue", &self.venue),
             ("hall", &self.hall),
             ("seat", &self.seat),
-        ])
-    }
-
-    /// Returns the fields given on the command line that only exam registrations have.
-    fn exam_fields(&self) -> Fields<'_> {
-        given([
             ("sitting", &self.sitting),
             ("category", &self.category),
             ("disability", &self.disability),
             ("gender", &self.gender),
             ("date_of_birth", &self.date_of_birth),
             ("mothers_name", &self.mothers_name),
-        ])
-    }
-
-    async fn to_roster(&self, client: &Client) -> Result<RosterFile, Failure> {
-        let number = self.candidate.0;
-        let after = Some(number.saturating_sub(1));
-        let mut page = client
-            .call(ListCandidates {
-                after,
-                needs: true,
-                seats: true,
-            })
-            .await?;
-        page.candidates.retain(|entry| entry.number == number);
-        if page.candidates.is_empty() {
-            return Err(Failure::LinesRefused {
-                message: format!(
-                    "candidate {number} was removed or never registered; parikshactl candidate show {number} says which"
-                ),
-                errors: Vec::new(),
-            });
-        }
-        let mut known = Registrations::default();
-        known.add(page);
-        let table = self.to_csv().map_err(|error| Failure::Other(error.to_string()))?;
-        let districts = client.call(ListDistricts {}).await?;
-        let mut roster = RosterFile::read(&table, districts, known, &times::today());
-        for row in &mut roster.rows {
-            row.line = 0;
-        }
-        roster.errors = roster.errors.into_iter().map(registration::flagged).collect();
-        Ok(roster)
-    }
-
-    fn to_csv(&self) -> csv::Result<Vec<u8>> {
-        let number = Some(self.candidate.to_string());
-        let fields = [
-            given([("number", &number), ("batch", &self.batch)]),
-            self.shared_fields(),
-            self.place_fields(),
-        ]
-        .concat();
-        let (header, row): (Vec<&str>, Vec<&str>) = fields.into_iter().unzip();
-        let mut table = csv::Writer::from_writer(Vec::new());
-        table.write_record(header)?;
-        table.write_record(row)?;
-        table.into_inner().map_err(|error| error.into_error().into())
+        ];
+        flags
+            .into_iter()
+            .filter_map(|(column, cell)| Some((column, cell.as_deref()?)))
+            .collect()
     }
 }
 
-fn describe(number: CandidateId, Report { roster: done, exams }: &Report) -> String {
-    let fields = done.difference.changed.iter().flat_map(|change| &change.fields);
-    let mut lines: Vec<String> = fields.map(super::FieldChange::describe).collect();
-    lines.extend(
-        done.codes_file
-            .iter()
-            .map(|path| format!("the new access code is in {}", path.display())),
-    );
+/// Generates an access code and writes it to `path`, so that it is saved before anything is sent.
+fn new_code(path: &Path, record: &CandidateRecord, new_name: Option<&str>) -> Result<String, Failure> {
+    let number = record.candidate.number;
+    let made = access_code(rand::random());
+    let application = record
+        .registrations
+        .iter()
+        .rev()
+        .map(|one| one.application.as_str())
+        .find(|text| !text.is_empty());
+    let name = new_name.unwrap_or(&record.candidate.name);
+    let code = Code {
+        number,
+        application: application.unwrap_or_default(),
+        name,
+        access_code: &made,
+    };
+    write_codes_file(
+        path,
+        || access_codes::applicants_csv_of([code]),
+        || access_codes::applicants_workbook_of([code]),
+    )?;
+    Ok(made)
+}
+
+/// Builds the request for `correction`, and validates it with a dry run at the centre.
+async fn checked(correction: &Correction, client: &Client) -> Result<CorrectRegistration, Failure> {
+    let (candidate, exam) = (correction.candidate, correction.exam.clone());
+    let patch = application_file::patch_of(
+        &correction.fields(),
+        &Known::fetch(client, exam.as_slice()).await?,
+        exam.as_deref(),
+    )
+    .map_err(|errors| Failure::Input {
+        message: format!("candidate {candidate} was not changed"),
+        errors: errors.into_iter().map(flagged).collect(),
+    })?;
+    let body = registrations::Correction {
+        exam,
+        access_code: None,
+        patch,
+        dry_run: false,
+    };
+    let trial = registrations::Correction {
+        dry_run: true,
+        ..body.clone()
+    };
+    client
+        .call(CorrectRegistration {
+            candidate,
+            body: trial,
+        })
+        .await?;
+    Ok(CorrectRegistration { candidate, body })
+}
+
+/// Rewrites an error to name the flag instead of a line and column, because the user typed flags.
+fn flagged(mut error: InputError) -> InputError {
+    error.line = 0;
+    if !error.column.is_empty() {
+        error.problem = format!("--{}: {}", error.column.replace('_', "-"), error.problem);
+    }
+    error
+}
+
+fn describe(correction: &Correction, done: &Corrected) -> String {
+    let mut lines = Vec::new();
+    for (exam, changes) in &done.changes {
+        lines.extend(
+            changes
+                .iter()
+                .map(|change| format!("{exam}: {}", described(change))),
+        );
+    }
     lines.extend(
         done.concerned
             .iter()
             .map(|one| format!("sitting {}: {}", one.sitting, one.what)),
     );
-    lines.extend(
-        done.corrected_results
-            .iter()
-            .map(|(sitting, names)| past::described(*sitting, names)),
-    );
-    lines.extend(exams.iter().flat_map(registration::lines));
-    listed(number, &lines)
-}
-
-fn listed(number: CandidateId, lines: &[String]) -> String {
+    let file = correction.new_code.as_ref();
+    lines.extend(file.map(|path| format!("the new access code is in {}", path.display())));
+    let number = correction.candidate;
     if lines.is_empty() {
         return format!("candidate {number} is registered so already");
     }

@@ -1,4 +1,4 @@
-//! Reads a roster from the disk. It may be larger than other input files, but only if it looks like CSV.
+//! Reads a list from the disk. It may be larger than other input files, but only if it looks like CSV.
 
 use std::{
     fs::File,
@@ -11,7 +11,7 @@ use ops_api::UPLOAD_BYTES_MAX;
 
 use crate::failure::Failure;
 
-/// The size of one read. No line of a roster is this long, so a block without a line break is not CSV.
+/// The size of one read. No line of a list is this long, so a block without a line break is not CSV.
 const BLOCK_BYTES: usize = 1 << 20;
 
 pub(super) fn read(path: &Path) -> Result<Vec<u8>, Failure> {

@@ -17,8 +17,8 @@ use crate::{
     times,
 };
 
-/// Shows the preview of one paper, and asks for confirmation if something is unusual. Returns `None` if the centre has
-/// no preview.
+/// Shows the preview of one paper, and asks for confirmation if something is unusual. Returns `None` if the centre
+/// refuses the preview.
 pub(super) async fn review(
     paper: &str,
     way: ReleaseWay,
@@ -61,7 +61,7 @@ async fn fetch(paper: &str, body: ReleaseWay, client: &Client) -> Result<Option<
     unless_refused(client.call(PreviewRelease { paper, body }).await)
 }
 
-/// An older centre lacks these operations. Any other refusal will be repeated by the approval itself.
+/// Ignores a refusal, because the approval itself will repeat it.
 fn unless_refused<T>(reply: Result<T, Failure>) -> Result<Option<T>, Failure> {
     match reply {
         Err(Failure::Refused(_)) => Ok(None),

@@ -11,11 +11,7 @@ use protocol::ids::{ItemNo, SittingId};
 
 use super::{venues::VenueOptions, view};
 use crate::{
-    access::approver::Approver,
-    client::Client,
-    failure::Failure,
-    output::Output,
-    prepare::release::{OfficerToken, summary},
+    access::approver::Approver, client::Client, failure::Failure, output::Output, prepare::release::summary,
     times,
 };
 
@@ -87,15 +83,13 @@ pub(super) struct Confirmation {
     /// Do not ask after the preview
     #[arg(long)]
     yes: bool,
-    #[command(flatten)]
-    officer: OfficerToken,
 }
 
 pub(super) async fn change(options: ChangeOptions, client: &Client, output: &Output) -> Result<(), Failure> {
     let sitting = options.sitting;
     let change = if let Some(moment) = options.move_to {
         Change::Move {
-            opens: new_opening(moment, &options, &options.confirmation.officer.on(client)?).await?,
+            opens: new_opening(moment, &options, client).await?,
         }
     } else if let Some(seconds) = options.start_late {
         Change::StartLate { seconds }
@@ -170,15 +164,14 @@ impl Confirmation {
         client: &Client,
         output: &Output,
     ) -> Result<(), Failure> {
-        let client = self.officer.on(client)?;
-        let approver = Approver::new(&client, output).dry_run(self.dry_run).yes(self.yes);
+        let approver = Approver::new(client, output).dry_run(self.dry_run).yes(self.yes);
         let Some(preview) = approver.review(preview, "Ask for this?").await? else {
             return Ok(());
         };
         let decided = approver.approve(request).await?;
         output.show(&decided, summary)?;
         if decided.done {
-            next_steps(&preview, &client, output).await;
+            next_steps(&preview, client, output).await;
         }
         Ok(())
     }
@@ -194,13 +187,11 @@ pub(crate) async fn next_steps(preview: &AmendmentPreview, client: &Client, outp
             .call(ListCodes { sitting, cut_off })
             .await
             .unwrap_or_default();
-        // Filter here too, because an older centre ignores `cut_off` and lists all codes.
         codes.retain(|code| {
             let mut changed = preview.places().map(|row| &row.terms);
-            !code.connected
-                && changed.any(|terms| {
-                    terms.district == code.district && (terms.venue.is_none() || terms.venue == code.venue)
-                })
+            changed.any(|terms| {
+                terms.district == code.district && (terms.venue.is_none() || terms.venue == code.venue)
+            })
         });
         if !codes.is_empty() {
             output.note(&format!(

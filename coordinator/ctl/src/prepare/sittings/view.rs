@@ -20,7 +20,7 @@ pub(crate) fn list(rows: &[SittingRow]) -> String {
     let cells = |row: &SittingRow| {
         vec![
             row.id.to_string(),
-            title(row).to_owned(),
+            row.label.clone(),
             if row.withdrawn {
                 format!("{} (withdrawn)", row.paper)
             } else {
@@ -54,21 +54,12 @@ pub(crate) fn list(rows: &[SittingRow]) -> String {
     )
 }
 
-/// Returns the sitting's label, or its title if the centre is too old to send a label.
-fn title(row: &SittingRow) -> &str {
-    if row.label.is_empty() {
-        &row.title
-    } else {
-        &row.label
-    }
-}
-
 pub(super) fn detail(detail: &SittingDetail) -> String {
     let row = &detail.sitting;
     let mut lines = vec![format!(
         "sitting {}, {}: {}",
         row.id,
-        title(row),
+        row.label,
         times::length(row.duration_ms.into())
     )];
     lines.extend(

@@ -1,31 +1,20 @@
 //! Formats the centre's warnings about a sitting's plan, with the commands that resolve them.
 
-use ops_api::{PlanWarning, SittingRow, prepare::sittings::FindSharedSeats};
+use ops_api::{PlanWarning, SittingRow};
 use papers::plural::counted;
 use protocol::language::Language;
 
-use crate::{client::Client, output::Output, times};
-
-/// Warns about seats that the roster gives to two candidates. Errors are ignored, because the change has already been
-/// made.
-pub(crate) async fn of_shared_seats(client: &Client, output: &Output) {
-    for warning in client.call(FindSharedSeats {}).await.unwrap_or_default() {
-        output.warn(&describe(&warning, &SittingRow::default()));
-    }
-}
+use crate::times;
 
 /// Returns advice for when the candidate list and the paper have different names for an elective.
-pub(crate) fn matching_advice(exam: Option<&str>) -> String {
-    match exam {
-        Some(exam) => format!(
-            "match the electives on the exam's page in the console, or import the list again, which asks for them: parikshactl candidate import FILE --exam {exam}"
-        ),
-        None => "if they should get a section for it, spell it in their list as the paper does".into(),
-    }
+pub(crate) fn matching_advice(exam: &str) -> String {
+    format!(
+        "match the electives on the exam's page in the console, or import the list again, which asks for them: parikshactl candidate import FILE --exam {exam}"
+    )
 }
 
 pub(super) fn describe(warning: &PlanWarning, row: &SittingRow) -> String {
-    let id = row.id;
+    let (id, exam) = (row.id, row.exam.as_deref().unwrap_or("EXAM"));
     let replan = |flag: &str| format!("if that is a slip: parikshactl sitting replan {id} --{flag} TIME");
     match warning {
         PlanWarning::ShortWindow => format!(
@@ -49,7 +38,7 @@ pub(super) fn describe(warning: &PlanWarning, row: &SittingRow) -> String {
         ),
         PlanWarning::UnknownElective { elective, candidates } => format!(
             "{candidates} chose `{elective}`, which the paper lacks; {}",
-            matching_advice(row.exam.as_deref())
+            matching_advice(exam)
         ),
         PlanWarning::OtherMaximum(other) => format!("{other}; correct their electives before they begin"),
         PlanWarning::OpensAtNight => format!(
@@ -73,18 +62,9 @@ pub(super) fn describe(warning: &PlanWarning, row: &SittingRow) -> String {
             "with their extra time, {candidates} may still be writing when the later of this sitting and {other} opens; {}",
             replan("opens")
         ),
-        PlanWarning::SharedSeats {
-            seats,
-            example,
-            candidates,
-        } => format!(
-            "{} two people at once, such as {example}. Give other seats to some of {candidates}",
-            counted(seats, "seat has", "seats have")
-        ),
         PlanWarning::NeedsAllotment { candidates } => format!(
-            "{} several sittings in their district, and cannot sit until: parikshactl exam allot {}",
-            counted(candidates, "candidate has", "candidates have"),
-            row.exam.as_deref().unwrap_or("EXAM")
+            "{} several sittings in their district, and cannot sit until: parikshactl exam allot {exam}",
+            counted(candidates, "candidate has", "candidates have")
         ),
         PlanWarning::OutdatedCards { candidates } => {
             format!("the admit cards of {candidates} have the old times; make them again")

@@ -6,8 +6,6 @@ use clap::Subcommand;
 use exams::Stage;
 use protocol::ids::CandidateId;
 
-use crate::prepare::release::OfficerToken;
-
 #[derive(Debug, Subcommand)]
 pub(crate) enum PublicationCommand {
     /// Signs a closed exam's key or result as its next publication; takes two officers
@@ -39,8 +37,6 @@ pub(crate) struct PublishOptions {
     /// The six digits in your authenticator app [default: asked for after the preview, or a line on stdin]
     #[arg(long, value_name = "DIGITS")]
     pub(super) code: Option<String>,
-    #[command(flatten)]
-    pub(super) officer: OfficerToken,
 }
 
 #[derive(Debug, clap::Args)]

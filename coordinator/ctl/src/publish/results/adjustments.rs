@@ -19,10 +19,7 @@ use crate::{
     failure::Failure,
     files::read_input,
     output::{Output, printable},
-    prepare::{
-        import_flags::ColumnFlags,
-        release::{OfficerToken, summary},
-    },
+    prepare::{import_flags::ColumnFlags, release::summary},
 };
 
 #[derive(Debug, clap::Args)]
@@ -97,12 +94,10 @@ struct ApprovalOptions {
     /// Only show whom it would concern
     #[arg(long)]
     dry_run: bool,
-    #[command(flatten)]
-    officer: OfficerToken,
 }
 
 pub(super) async fn annul(options: AnnulOptions, client: &Client, output: &Output) -> Result<(), Failure> {
-    let (exam, client) = (options.exam, &options.approval.officer.on(client)?);
+    let exam = options.exam;
     let mut new = NewAnnulment {
         sitting: options.sitting,
         district: options.district,
@@ -121,7 +116,7 @@ pub(super) async fn annul(options: AnnulOptions, client: &Client, output: &Outpu
 }
 
 pub(super) async fn award(options: AwardOptions, client: &Client, output: &Output) -> Result<(), Failure> {
-    let (exam, client) = (options.exam, &options.approval.officer.on(client)?);
+    let exam = options.exam;
     let mut new = NewAward {
         marks: options.marks,
         candidates: options.candidates.into_iter().map(|id| (id, None)).collect(),
@@ -137,7 +132,6 @@ pub(super) async fn award(options: AwardOptions, client: &Client, output: &Outpu
 }
 
 pub(super) async fn revoke(options: RevokeOptions, client: &Client, output: &Output) -> Result<(), Failure> {
-    let client = &options.approval.officer.on(client)?;
     give(
         options.exam,
         NewEffect::Revoke(options.order),
@@ -158,12 +152,7 @@ pub(super) async fn read_file(
         message: "the file has errors; nothing was asked for".to_owned(),
         errors,
     })?;
-    let doubts = match file.doubts::<Failure>(exam, client).await {
-        // A centre of 0.5.0 lacks the operation. An unknown exam is refused by the order itself.
-        Err(Failure::Refused(problem)) if problem.status == 404 => Vec::new(),
-        other => other?,
-    };
-    for doubt in doubts {
+    for doubt in file.doubts::<Failure>(exam, client).await? {
         output.warn(&printable(&format!("line {}: {}", doubt.line, doubt.problem)));
     }
     Ok(file)

@@ -7,7 +7,6 @@ use ops_api::close::screening::FALSE_LEADS_MAX;
 use protocol::ids::CandidateId;
 
 use super::adjustments::{AnnulOptions, AwardOptions, RevokeOptions};
-use crate::prepare::release::OfficerToken;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum ExamResultCommand {
@@ -62,8 +61,6 @@ pub(crate) struct RulesOptions {
     /// Only show what the rules would do
     #[arg(long, requires = "file")]
     pub(super) dry_run: bool,
-    #[command(flatten)]
-    pub(super) officer: OfficerToken,
 }
 
 #[derive(Debug, clap::Args)]
@@ -88,8 +85,6 @@ pub(crate) struct OrderOptions {
     /// Only show whom it would concern
     #[arg(long)]
     pub(super) dry_run: bool,
-    #[command(flatten)]
-    pub(super) officer: OfficerToken,
 }
 
 #[derive(Debug, clap::Args)]

@@ -39,11 +39,6 @@ pub(super) async fn run(options: &ListOptions, client: &Client, output: &Output)
         publication: options.publication,
     };
     let summary = output.spin("computing the results", client.call(request)).await?;
-    if options.by_venue && summary.venues.is_empty() && !summary.counts.is_empty() {
-        return Err(Failure::Other(
-            "the main server does not count by exam centre yet; upgrade it to 0.6.0".into(),
-        ));
-    }
     if let Some(path) = &options.out {
         output
             .spin("writing the list", write(options, path, &summary, client))

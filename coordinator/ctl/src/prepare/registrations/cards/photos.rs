@@ -41,12 +41,7 @@ impl Photos {
     }
 
     /// Sets the file name of the person's photo on their card, or records that they have none.
-    pub(super) fn attach(&mut self, ready: &mut ReadyCard) -> Result<(), Failure> {
-        if ready.photo_names.is_empty() {
-            return Err(Failure::Other(
-                "the main server is too old for photos on cards; upgrade it, or leave --photos out".into(),
-            ));
-        }
+    pub(super) fn attach(&mut self, ready: &mut ReadyCard) {
         ready.card.photo = ready
             .photo_names
             .iter()
@@ -55,7 +50,6 @@ impl Photos {
         if ready.card.photo.is_none() {
             self.missing.add(&ready.card);
         }
-        Ok(())
     }
 }
 

@@ -53,9 +53,6 @@ pub(super) fn show(
         "these cards cannot be typeset; mend that, and make them with --outdated:",
         &reasons.collect::<Vec<_>>(),
     );
-    if tally.cards > 0 && typeset.unusable_photos.is_none() {
-        output.warn("this pariksha-cards is too old to print the board's contact and the portal; install the one of parikshactl's version");
-    }
     let made = CardsMade {
         cards: tally.cards - typeset.refused.len() as u64,
         files: &typeset.files,
@@ -120,7 +117,7 @@ fn report_photos(missing: &LeftOut, typeset: &Typeset, output: &Output) -> Vec<C
             names(missing)
         ));
     }
-    let unusable = typeset.unusable_photos.iter().flatten();
+    let unusable = typeset.unusable_photos.iter();
     let reasons = unusable
         .clone()
         .map(|(number, why)| whole(format!("candidate {number}: {why}")));

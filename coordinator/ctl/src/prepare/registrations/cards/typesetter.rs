@@ -22,8 +22,8 @@ pub(super) struct Typeset {
     pub(super) files: Vec<PathBuf>,
     /// The candidates whose cards could not be typeset, with the reasons.
     pub(super) refused: Vec<(CandidateId, String)>,
-    /// The candidates whose photos could not be used, with the reasons. `None` if `pariksha-cards` is of version 0.5.0.
-    pub(super) unusable_photos: Option<Vec<(CandidateId, String)>>,
+    /// The candidates whose photos could not be used, with the reasons.
+    pub(super) unusable_photos: Vec<(CandidateId, String)>,
 }
 
 /// A running `pariksha-cards`. If this is dropped before [`Self::finish`], the program removes what it has written.
@@ -40,7 +40,6 @@ impl Typesetter {
             command.arg("--per-file").arg(per_file.to_string());
         }
         if let Some(folder) = &options.photos {
-            check_takes_photos(folder)?;
             command.arg("--photos").arg(folder);
         }
         for font in &options.fonts {
@@ -102,22 +101,6 @@ impl Drop for Typesetter {
         // Ignore the result, because the failure that interrupted the run is the one to report.
         let _ = self.answer();
     }
-}
-
-/// Checks that the program supports `--photos`. Version 0.5.0 rejects that flag before it handles `--version`, with a
-/// message that gives no remedy.
-fn check_takes_photos(folder: &Path) -> Result<(), Failure> {
-    let tried = Command::new(program())
-        .arg("--photos")
-        .arg(folder)
-        .arg("--version")
-        .output();
-    if tried.map_err(|error| cannot_start(&error))?.status.success() {
-        return Ok(());
-    }
-    Err(Failure::Other(format!(
-        "this {PROGRAM} is too old for photos; install the one of parikshactl's version, or leave --photos out"
-    )))
 }
 
 /// Returns the program's path beside this executable if it is there, and otherwise its bare name for a search of

@@ -93,7 +93,7 @@ pub(crate) async fn check(file: &Path, client: &Client, output: &Output) -> Resu
     let question = ReceiptQuestion { receipt: form };
     let answer = client.call(CheckReceipt { body: question }).await?;
     output.show(&answer, sentences)?;
-    crate::mark::stored_scores::warnings::show(sitting, &answer.warnings, output);
+    crate::mark::score_warnings::show(sitting, &answer.warnings, output);
     if answer.differences.is_empty() {
         return Ok(());
     }

@@ -15,7 +15,7 @@ use ops_api::{
 use papers::plural::counted;
 use protocol::ids::{ItemNo, SittingId};
 
-use super::stored_scores::review;
+use super::review;
 use crate::{
     client::{self, Client},
     failure::Failure,

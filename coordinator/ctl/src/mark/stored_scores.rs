@@ -1,90 +1,187 @@
-//! `parikshactl sitting reconcile` checks that every candidate and every confirmed answer is accounted for.
+//! The part of `parikshactl sitting export` for scores that versions up to 0.8.0 stored. A sitting has a set of them for
+//! each version of its answer key, with and without late answers.
 
-pub(crate) mod analysis;
-pub(crate) mod export;
-pub(crate) mod review;
-mod sets;
-pub(crate) mod warnings;
+use std::path::Path;
 
-use std::fmt::Write;
-
-use ops_api::{Reconciliation, mark::records::Reconcile};
+use export::manifest::{FileEntry, Manifest};
+use ops_api::{ScoreSetRow, ScoreWarning, machines::logs::GetCluster, mark::stored_scores::ListScoreSets};
+use papers::plural::counted;
 use protocol::ids::SittingId;
 
-use crate::{
-    client::Client,
-    failure::Failure,
-    output::{Output, table},
-};
+use super::score_warnings;
+use crate::{client::Client, failure::Failure, files::NewFile, output::Output, times};
 
-pub(crate) async fn run(sitting: SittingId, client: &Client, output: &Output) -> Result<(), Failure> {
-    let report = output
-        .spin("reconciling", client.call(Reconcile { sitting }))
-        .await?;
-    output.show(&report, text)?;
-    warnings::show(sitting, &report.warnings, output);
-    if report.balances {
-        return Ok(());
-    }
-    let differences = report
-        .districts
-        .iter()
-        .map(|district| district.differences.len())
-        .sum();
-    Err(Failure::Unbalanced(differences))
+/// The API's name for the policy under which late answers count.
+const COUNT_LATE: &str = "count-late";
+
+#[derive(Debug, Clone, Copy, clap::Args)]
+pub(super) struct SetFlags {
+    /// Of stored scores, the set by this version of the answer key [default: the set that was finished last]
+    #[arg(long, value_name = "VERSION")]
+    pub(super) key_version: Option<u16>,
+    /// Of stored scores, the set in which late answers count; with =false, the one in which they do not
+    #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_missing_value = "true")]
+    pub(super) count_late: Option<bool>,
 }
 
-fn text(report: &Reconciliation) -> String {
-    let header = [
-        "district",
-        "registered",
-        "no attempt",
-        "started",
-        "submitted",
-        "scored",
-        "acknowledged",
-        "committed",
-        "differences",
-    ];
-    let rows = report.districts.iter().map(|district| {
-        let numbers = [
-            district.registered,
-            district.absent,
-            district.started,
-            district.submitted,
-            district.scored,
-            district.acknowledged,
-            district.committed,
-            district.differences.len() as u64,
+/// The set of scores that is exported, and the sitting's other finished sets.
+pub(super) struct StoredScores {
+    sitting: SittingId,
+    set: ScoreSetRow,
+    others: Vec<ScoreSetRow>,
+}
+
+impl StoredScores {
+    /// Returns `None` if the sitting has no stored scores, and `flags` ask for none.
+    pub(super) async fn fetch(
+        sitting: SittingId,
+        flags: SetFlags,
+        client: &Client,
+    ) -> Result<Option<Self>, Failure> {
+        Self::select(sitting, flags, client.call(ListScoreSets { sitting }).await?)
+    }
+
+    /// Selects the set that was finished last among those that match `flags`.
+    fn select(
+        sitting: SittingId,
+        flags: SetFlags,
+        mut sets: Vec<ScoreSetRow>,
+    ) -> Result<Option<Self>, Failure> {
+        sets.retain(|set| set.finished.is_some());
+        sets.sort_by_key(|set| (set.stands, set.finished));
+        let matches = |set: &ScoreSetRow| {
+            flags.key_version.is_none_or(|version| version == set.key_version)
+                && flags
+                    .count_late
+                    .is_none_or(|counts| counts == (set.policy == COUNT_LATE))
+        };
+        match sets.iter().rposition(matches) {
+            Some(index) => Ok(Some(Self {
+                sitting,
+                set: sets.remove(index),
+                others: sets,
+            })),
+            None if flags.key_version.is_none() && flags.count_late.is_none() => Ok(None),
+            None if sets.is_empty() => Err(Failure::Usage(format!(
+                "sitting {sitting} has no stored scores; leave out --key-version and --count-late"
+            ))),
+            None => Err(Failure::Usage(format!(
+                "sitting {sitting} has no such set of scores; choose one of these:{}",
+                listed(&sets)
+            ))),
+        }
+    }
+
+    /// Returns the flags that select exactly this set.
+    pub(super) fn flags(&self) -> SetFlags {
+        SetFlags {
+            key_version: Some(self.set.key_version),
+            count_late: Some(self.set.policy == COUNT_LATE),
+        }
+    }
+
+    pub(super) async fn write_manifest(
+        &self,
+        (folder, format): (&Path, &str),
+        files: &[FileEntry],
+        client: &Client,
+    ) -> Result<(), Failure> {
+        let cluster = client.call(GetCluster {}).await?;
+        let manifest = Manifest {
+            version: 1,
+            cluster: cluster.name,
+            cluster_id: cluster.id,
+            sitting: self.sitting.0,
+            key_version: self.set.key_version,
+            policy: self.set.policy.clone(),
+            finished: self.set.finished.unwrap_or_default(),
+            format: format.to_owned(),
+            files: files.to_vec(),
+            outdated: ScoreWarning::why_outdated(&self.set.warnings),
+            warnings: self.set.warnings.clone(),
+        };
+        let json = serde_json::to_vec_pretty(&manifest).map_err(|error| Failure::Other(error.to_string()))?;
+        NewFile::create(&folder.join("manifest.json"))?.save(&json)
+    }
+
+    /// Says which set was written and which others there are, and prints the set's warnings.
+    pub(super) fn explain(&self, output: &Output) {
+        let Self { sitting, set, others } = self;
+        output.note(&format!(
+            "`results` and `responses` have the stored scores by answer key version {} ({}). They are not an exam's result: they know \
+             no orders, pass marks or normalisation",
+            set.key_version, set.policy
+        ));
+        if !others.is_empty() {
+            output.note(&format!(
+                "sitting {sitting} has other sets of scores:{}",
+                listed(others)
+            ));
+        }
+        score_warnings::show(*sitting, &set.warnings, output);
+    }
+}
+
+/// Formats a line for each set, which begins with the flags that select it.
+fn listed(sets: &[ScoreSetRow]) -> String {
+    let line = |set: &ScoreSetRow| {
+        format!(
+            "\n  --key-version {} --count-late={}: {}, finished {}{}",
+            set.key_version,
+            set.policy == COUNT_LATE,
+            counted(set.rows, "candidate", "candidates"),
+            times::shown(set.finished.unwrap_or_default()),
+            if set.stands { ", in force" } else { "" }
+        )
+    };
+    sets.iter().map(line).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_flags_reach_every_finished_set_and_the_default_is_the_one_in_force() {
+        let set = |key_version, policy: &str, finished| {
+            let json = serde_json::json!({
+                "key_version": key_version, "policy": policy, "finished": finished, "rows": 1, "stands": finished == Some(30),
+            });
+            serde_json::from_value::<ScoreSetRow>(json).unwrap()
+        };
+        let sets = [
+            set(1, "in-time-only", Some(10)),
+            set(1, COUNT_LATE, Some(20)),
+            set(2, "in-time-only", Some(30)),
+            set(3, "in-time-only", None),
         ];
-        std::iter::once(district.name.clone())
-            .chain(numbers.iter().map(ToString::to_string))
-            .collect()
-    });
-    let mut text = table(&header, rows);
-    for district in &report.districts {
-        for difference in &district.differences {
-            let who = match difference.candidate {
-                0 => String::new(),
-                candidate => format!(" candidate {candidate}"),
-            };
-            // Writing to a string cannot fail.
-            let _ = write!(text, "\n{}{who}: {}", district.name, difference.what);
-        }
+        let finished = |sets: &[ScoreSetRow], key_version, count_late| {
+            let chosen = StoredScores::select(
+                SittingId(1),
+                SetFlags {
+                    key_version,
+                    count_late,
+                },
+                sets.to_vec(),
+            );
+            chosen
+                .map(|scores| scores?.set.finished)
+                .map_err(|failure| failure.to_string())
+        };
+        assert_eq!(finished(&sets, None, None), Ok(Some(30)));
+        assert_eq!(finished(&sets, None, Some(true)), Ok(Some(20)));
+        assert_eq!(finished(&sets, Some(1), None), Ok(Some(20)));
+        assert_eq!(finished(&sets, Some(1), Some(false)), Ok(Some(10)));
+        assert!(
+            finished(&sets, Some(3), None)
+                .unwrap_err()
+                .contains("--key-version 2 --count-late=false")
+        );
+        assert_eq!(finished(&[], None, None), Ok(None));
+        assert!(
+            finished(&[], Some(1), None)
+                .unwrap_err()
+                .contains("no stored scores")
+        );
     }
-    let mut is_all_known = true;
-    for district in &report.districts {
-        for sentence in &district.not_known {
-            is_all_known = false;
-            let _ = write!(text, "\n{}: NOT KNOWN: {sentence}", district.name);
-        }
-    }
-    let is_unscored = report.districts.iter().all(|district| district.scored == 0);
-    text.push_str(match (report.balances, is_all_known) {
-        (true, true) => "\nbalances",
-        (true, false) => "\nbalances, as far as the main server can know",
-        (false, _) if is_unscored => "\nA sitting balances only once its exam is closed.\nDOES NOT BALANCE",
-        (false, _) => "\nDOES NOT BALANCE",
-    });
-    text
 }

@@ -22,7 +22,7 @@ use crate::{
     client::Client,
     exam_day::write_off,
     failure::Failure,
-    mark::stored_scores::{self, analysis, export},
+    mark::{analysis, reconciliation, records},
     output::Output,
     times,
 };
@@ -73,7 +73,7 @@ pub(crate) enum SittingCommand {
     /// closed. `exam results` has the results.
     ///
     /// A sitting with scores that version 0.8.0 or an earlier one stored also gets `results`, `responses` and manifest.json.
-    Export(export::ExportOptions),
+    Export(records::ExportOptions),
     /// Shows how hard each question of a closed sitting was, and whether it told strong candidates from weak
     ///
     /// The terminal and a workbook get a summary. JSON has every answer's count, also by district.
@@ -180,9 +180,9 @@ pub(crate) async fn run(command: SittingCommand, client: &Client, output: &Outpu
         ),
         SittingCommand::Resit(options) => resit::run(options, client, output).await,
         SittingCommand::WriteOff(options) => write_off::run(options, client, output).await,
-        SittingCommand::Export(options) => export::run(&options, client, output).await,
+        SittingCommand::Export(options) => records::run(&options, client, output).await,
         SittingCommand::Analyse(options) => analysis::run(&options, client, output).await,
-        SittingCommand::Reconcile { sitting } => stored_scores::run(sitting, client, output).await,
+        SittingCommand::Reconcile { sitting } => reconciliation::run(sitting, client, output).await,
         SittingCommand::Lost => {
             let rows = client.call(ListLostSittings {}).await?;
             if rows.is_empty() {

@@ -18,7 +18,7 @@ use ops_api::{
 };
 use protocol::ids::SittingId;
 
-use super::sets::{SetFlags, StoredScores};
+use super::stored_scores::{SetFlags, StoredScores};
 use crate::{
     client::{self, Client},
     failure::Failure,

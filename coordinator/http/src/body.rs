@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use axum::body::{Body, Bytes, HttpBody as _};
 use http_body_util::{BodyExt, LengthLimitError, Limited};
-use import::roster::ROSTER_BYTES_MAX;
+use import::lists::LIST_BYTES_MAX;
 use ops_api::{BodyKind, JSON_BYTES_MAX, Permission, Spec, UPLOAD_BYTES_MAX};
 use service::{ErrorKind, Service, ServiceError};
 use tokio::sync::OwnedSemaphorePermit;
@@ -42,7 +42,7 @@ pub async fn read(
         Some(BodyKind::Roster) if body.size_hint().lower() > UPLOAD_BYTES_MAX as u64 => {
             Bytes::from_owner(Upload {
                 _permit: majority_of_permits(service)?,
-                bytes: read_bounded(body, ROSTER_BYTES_MAX, silence).await?,
+                bytes: read_bounded(body, LIST_BYTES_MAX, silence).await?,
             })
         }
         Some(BodyKind::Upload | BodyKind::Roster) => Bytes::from_owner(Upload {

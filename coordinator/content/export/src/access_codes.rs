@@ -2,7 +2,7 @@
 //! printed card. The caller delivers the file before it sends anything, so that no candidate can have a code that nobody
 //! knows.
 
-use import::{roster::WORKBOOK_ROWS_MAX, spreadsheet};
+use import::{lists::WORKBOOK_ROWS_MAX, spreadsheet};
 use lists::application_file::{Code, Plan};
 
 use crate::{Error, sheet::Sheet};

@@ -99,10 +99,10 @@ fn is_number(name: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use import::{
+        lists::applications,
         mapping::ColumnMapping,
         marks,
         paper::{Source, read},
-        roster::applications,
         template::TABLE,
     };
 

@@ -1,5 +1,6 @@
 //! Tests that import the files in `clerk-files`, which are saved the way offices save them.
 
+mod applicants;
 mod banks;
 mod class_lists;
 mod doubts;
@@ -8,7 +9,6 @@ mod generated;
 mod keys_and_marks;
 mod questions;
 mod real_shapes;
-mod rosters;
 mod rules;
 mod setters;
 mod signs;

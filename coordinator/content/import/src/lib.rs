@@ -12,7 +12,7 @@
 //! | any of these, with the format detected | [`paper`] imports it, and [`report`] only checks it |
 //! | any of these as a question bank, with tags | [`bank`] |
 //! | any of these as one table, for its author to correct | [`corrections`] |
-//! | an exam's list of applicants; venues and their halls | [`roster::applications`], [`roster::venues`] |
+//! | an exam's list of applicants; venues and their halls | [`lists::applications`], [`lists::venues`] |
 //! | corrections of an answer key | [`key_correction`] |
 //! | marks from a marker | [`marks`] |
 //!
@@ -30,12 +30,12 @@ mod exchange;
 mod fault;
 mod files;
 mod intake;
+pub mod lists;
 pub mod marks;
 mod markup;
 mod options;
 mod question;
 mod question_table;
-pub mod roster;
 mod tables;
 mod text;
 

@@ -31,11 +31,11 @@ use std::collections::BTreeMap;
 use exams::{Meaning, Patch};
 use import::{
     ERRORS_MAX,
-    mapping::ColumnMapping,
-    roster::{
+    lists::{
         applications::{self, Applications},
         one_roster,
     },
+    mapping::ColumnMapping,
     spreadsheet,
 };
 use ops_api::{

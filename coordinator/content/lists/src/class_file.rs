@@ -2,7 +2,7 @@
 //! reads each person's batch, ID, extra time and further columns.
 
 use exams::{DISABILITY_PERMILLE, Patch};
-use import::roster::{applications::is_nothing, names::Further};
+use import::lists::{applications::is_nothing, names::Further};
 use ops_api::{
     InputError,
     prepare::class_tests::{COLUMNS_MAX, ClassTestPlan, ListedName},

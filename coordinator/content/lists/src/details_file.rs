@@ -2,8 +2,8 @@
 //! exam's list of applicants.
 
 use import::{
+    lists::applications::{self, ApplicationRow, Applications, Field},
     mapping::{ColumnMapping, SKIP_UNKNOWN, is_remark},
-    roster::applications::{self, ApplicationRow, Applications, Field},
     spreadsheet,
 };
 use ops_api::{InputError, close::closings::NewDetails};

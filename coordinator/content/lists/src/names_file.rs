@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use exams::{Patch, fold};
-use import::roster::names;
+use import::lists::names;
 use ops_api::{
     InputError, input_errors,
     prepare::slips::{SLIPS_MAX, Slip},

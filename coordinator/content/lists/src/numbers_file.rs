@@ -3,14 +3,14 @@
 
 use std::collections::BTreeMap;
 
-pub use import::roster::applications::numbers::Numbers;
+pub use import::lists::applications::numbers::Numbers;
 use import::{
     RowError,
-    mapping::ColumnMapping,
-    roster::{
+    lists::{
         applications::numbers,
         people::{self, Person},
     },
+    mapping::ColumnMapping,
 };
 use ops_api::{
     Call, InputError,

@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 use exams::{Meaning, Topic, Venue, VenueHall, fold};
 use import::{
     RowError,
+    lists::venues::{self, HallRow},
     mapping::ColumnMapping,
-    roster::venues::{self, HallRow},
 };
 use ops_api::{
     Call, InputError,

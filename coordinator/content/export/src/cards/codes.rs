@@ -2,8 +2,8 @@
 //! knows which of its codes works.
 
 use import::{
+    lists::applications::{self, Field},
     mapping::ColumnMapping,
-    roster::applications::{self, Field},
 };
 use ops_api::InputError;
 use protocol::{ids::CandidateId, roster::normal_access_code};

@@ -1,6 +1,6 @@
 //! Tests of class lists as colleges keep them.
 
-use crate::{mapping::ColumnMapping, roster::names};
+use crate::{lists::names, mapping::ColumnMapping};
 
 /// Parses a class list, and returns each person as `name/roll/batch`.
 fn people(bytes: &[u8]) -> Vec<String> {
@@ -41,7 +41,7 @@ fn the_roll_number_is_what_tells_people_apart() {
         assert_eq!(people(list.as_bytes()).join(" "), expected);
     }
     assert!(names::read(b"Name,Roll\nPatil, Asha,1", &ColumnMapping::default()).is_err());
-    let damaged = super::bytes("rosters/sixteen-digit-roll-number.xlsx");
+    let damaged = super::bytes("applicants/sixteen-digit-roll-number.xlsx");
     assert!(names::read(&damaged, &ColumnMapping::default()).is_err());
 }
 

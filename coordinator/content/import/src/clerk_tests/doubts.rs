@@ -3,11 +3,11 @@
 use super::variants::{grid, workbook};
 use crate::{
     beside, csv, key_correction,
-    mapping::{ColumnMapping, SHEETS_AS_SECTIONS},
-    roster::{
+    lists::{
         applications::{self, Field},
         names, people, venues,
     },
+    mapping::{ColumnMapping, SHEETS_AS_SECTIONS},
 };
 
 fn halls(text: &str) -> venues::Halls {

@@ -272,7 +272,7 @@ const REFUSED: [(&str, &[&str]); 13] = [
         &["the sheets `Geography` and `Arithmetic` both have such columns; put all rows on one"],
     ),
     (
-        "../rosters/semicolons.csv",
+        "../applicants/semicolons.csv",
         &["the first line must name the columns"],
     ),
 ];

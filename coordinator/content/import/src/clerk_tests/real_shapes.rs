@@ -3,9 +3,9 @@
 use super::message;
 use crate::{
     csv,
+    lists::applications::{self, Field},
     mapping::ColumnMapping,
     paper::{Source, read},
-    roster::applications::{self, Field},
     text::order::may_refer_to_others,
 };
 

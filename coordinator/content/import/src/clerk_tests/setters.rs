@@ -5,10 +5,10 @@ use std::path::Path;
 
 use super::message;
 use crate::{
+    lists::applications::{self, Field},
     mapping::ColumnMapping,
     paper::{Source, read},
     report::files::{Siblings, check},
-    roster::applications::{self, Field},
 };
 
 const RIVERS: &str = "Which river passes Nashik? [Tapi / Godavari / Mula / Bhima] = Godavari\n";

@@ -6,8 +6,8 @@ use rust_xlsxwriter::Workbook;
 use crate::{
     beside, csv,
     key_correction::{self, Scope},
+    lists::{applications, people, venues},
     mapping::ColumnMapping,
-    roster::{applications, people, venues},
 };
 
 type Grid = Vec<Vec<String>>;

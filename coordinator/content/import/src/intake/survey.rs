@@ -7,12 +7,12 @@ use super::format::{Format, Recognised, recognise};
 use crate::{
     csv,
     fault::excerpt,
+    lists,
     mapping::{ColumnMapping, SKIP},
     question_table::{
         columns::{Columns, classifier::Classifier, explanation_language},
         idle_columns,
     },
-    roster,
     tables::{
         header::{self, Header},
         kind::Kind,
@@ -88,16 +88,16 @@ fn paper_table(format: Format, bytes: &[u8], mapping: &ColumnMapping) -> Option<
 /// Returns the columns of an exam's list of applicants. For a workbook, prefers the first sheet that has an unresolved
 /// column.
 pub fn applications(bytes: &[u8], mapping: &ColumnMapping) -> Option<Vec<Column>> {
-    of_sheets(bytes, mapping, &roster::applications::KIND)
+    of_sheets(bytes, mapping, &lists::applications::KIND)
 }
 
 /// Like [`applications`], but for a table of venues and halls.
 pub fn venues(bytes: &[u8], mapping: &ColumnMapping) -> Option<Vec<Column>> {
-    of_sheets(bytes, mapping, &roster::venues::KIND)
+    of_sheets(bytes, mapping, &lists::venues::KIND)
 }
 
 fn of_sheets(bytes: &[u8], mapping: &ColumnMapping, kind: &Kind) -> Option<Vec<Column>> {
-    let source = roster::Source::new(bytes).ok()?;
+    let source = lists::Source::new(bytes).ok()?;
     let sheets = kind.open(&source, mapping).ok()?;
     let all = sheets.tables.iter().filter_map(|table| {
         let (first, rows) = table.first().ok()?;

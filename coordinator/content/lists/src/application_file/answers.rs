@@ -10,7 +10,7 @@ use std::{
 };
 
 use exams::{Meaning, Topic, fold};
-use import::roster::applications::{self, is_nothing};
+use import::lists::applications::{self, is_nothing};
 use ops_api::{DistrictRow, InputError, prepare::exams::ExamRow};
 use protocol::{
     choices::{self, Elective, Electives},

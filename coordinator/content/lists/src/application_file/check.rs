@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, HashMap, HashSet};
 
 use exams::{Details, Registration, Stay};
-use import::roster::applications::Field;
+use import::lists::applications::Field;
 use ops_api::{
     InputError,
     prepare::registrations::{

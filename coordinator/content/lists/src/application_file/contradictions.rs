@@ -6,7 +6,7 @@ use std::collections::HashMap;
 use exams::fold;
 use import::{
     lines_in_words,
-    roster::applications::{Applications, Field, Status},
+    lists::applications::{Applications, Field, Status},
 };
 
 use super::{Glossary, Known, Options, suggest};

@@ -5,7 +5,7 @@ mod elective_columns;
 use std::collections::BTreeMap;
 
 use exams::{Topic, fold};
-use import::roster::applications::{ApplicationRow, Applications, Column, Field, Sheet};
+use import::lists::applications::{ApplicationRow, Applications, Column, Field, Sheet};
 use ops_api::prepare::exams::ExamRow;
 use protocol::choices::Elective;
 

@@ -4,7 +4,7 @@
 use std::collections::HashMap;
 
 use exams::Meaning;
-use import::roster::applications::{ApplicationRow, Applications, Column, Field};
+use import::lists::applications::{ApplicationRow, Applications, Column, Field};
 use ops_api::prepare::exams::ExamRow;
 use protocol::{choices::Electives, ids::DistrictId};
 

@@ -4,7 +4,7 @@
 use std::collections::HashMap;
 
 use exams::{Patch, fold};
-use import::roster::applications::{self, Field};
+use import::lists::applications::{self, Field};
 use ops_api::SittingRow;
 use protocol::ids::{DistrictId, SittingId};
 

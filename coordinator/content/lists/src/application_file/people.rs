@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 use exams::Likeness;
-use import::roster::applications::Field;
+use import::lists::applications::Field;
 use protocol::wording::first_few;
 
 use super::check::{Entry, Plan};

@@ -4,7 +4,7 @@
 use std::collections::HashSet;
 
 use exams::Patch;
-use import::roster::applications::Field;
+use import::lists::applications::Field;
 use ops_api::{
     Concerned,
     prepare::registrations::{CHUNK_MAX, ImportRegistrations, ReserveNumbers, SaveMeanings},

@@ -467,7 +467,7 @@ fn a_second_application_for_the_same_exam_is_named_once_and_imported() {
 
 #[test]
 fn the_teachers_of_a_one_roster_zip_become_applicants() {
-    let zip = include_bytes!("../../../import/clerk-files/rosters/oneroster-ended-role.zip");
+    let zip = include_bytes!("../../../import/clerk-files/applicants/oneroster-ended-role.zip");
     let centre = Fake::default();
     let options = Options {
         exams: vec!["tet-1".into()],

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use import::roster::applications::Field;
+use import::lists::applications::Field;
 use ops_api::NamedCandidates;
 use protocol::ids::CandidateId;
 

@@ -6,7 +6,7 @@ use std::{
     path::Path,
 };
 
-use import::roster::{ROSTER_BYTES_MAX, is_text};
+use import::lists::{LIST_BYTES_MAX, is_text};
 use ops_api::UPLOAD_BYTES_MAX;
 
 use crate::failure::Failure;
@@ -17,7 +17,7 @@ const BLOCK_BYTES: usize = 1 << 20;
 pub(super) fn read(path: &Path) -> Result<Vec<u8>, Failure> {
     let read = File::open(path).and_then(|file| bounded(&file, file.metadata()?.len()));
     read.map_err(|error| Failure::file(path, &error))?.map_err(|max| {
-        let advice = if max < ROSTER_BYTES_MAX {
+        let advice = if max < LIST_BYTES_MAX {
             ", or save it as `CSV UTF-8`, which may be longer"
         } else {
             ""
@@ -31,7 +31,7 @@ pub(super) fn read(path: &Path) -> Result<Vec<u8>, Failure> {
 
 /// Returns the file's bytes, or the limit that it exceeds. `size` is 0 for devices and pipes.
 fn bounded(mut file: impl Read, size: u64) -> io::Result<Result<Vec<u8>, usize>> {
-    let mut max = ROSTER_BYTES_MAX;
+    let mut max = LIST_BYTES_MAX;
     let mut bytes = Vec::with_capacity(size.min(max as u64) as usize);
     loop {
         let start = bytes.len();
@@ -63,9 +63,6 @@ mod tests {
         assert_eq!(read(b"number\n", b'\n', long), Ok(long));
         assert_eq!(read(b"number\n", 0, long), Err(UPLOAD_BYTES_MAX));
         assert_eq!(read(b"PK\x03\x04", b'\n', long), Err(UPLOAD_BYTES_MAX));
-        assert_eq!(
-            read(b"number\n", b'\n', ROSTER_BYTES_MAX + 1),
-            Err(ROSTER_BYTES_MAX)
-        );
+        assert_eq!(read(b"number\n", b'\n', LIST_BYTES_MAX + 1), Err(LIST_BYTES_MAX));
     }
 }

@@ -85,7 +85,7 @@ fn import(file: &str, mapping: &str) -> Result<Imported, String> {
 }
 
 fn candidates(file: &str, mapping: &str) -> String {
-    let read = roster::applications::read(
+    let read = lists::applications::read(
         file.as_bytes(),
         &mapping.parse().unwrap(),
         &ColumnMapping::default(),
@@ -104,7 +104,7 @@ fn headers_are_understood_by_their_words_or_not_at_all() {
     for (cases, lookup) in [
         (&PAPER[..], Columns::header as Lookup),
         (&APPLICANTS[..], |row, mapping| {
-            roster::applications::KIND.header(row, mapping)
+            lists::applications::KIND.header(row, mapping)
         }),
     ] {
         for (expected, headers) in cases {

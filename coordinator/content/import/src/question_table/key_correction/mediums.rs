@@ -12,7 +12,7 @@ use super::{
 };
 use crate::{
     fault::{ImportErrors, Problem},
-    roster::applications::medium,
+    lists::applications::medium,
     tables::names::compared,
 };
 

@@ -8,7 +8,7 @@ use std::{
 };
 
 use exams::{Topic, fold};
-use import::roster::{applications::is_nothing, values};
+use import::lists::{applications::is_nothing, values};
 use ops_api::prepare::exams::ExamRow;
 
 use super::{Glossary, Question};

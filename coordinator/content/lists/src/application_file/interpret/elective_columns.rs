@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use import::roster::applications::{Column, Field, is_nothing};
+use import::lists::applications::{Column, Field, is_nothing};
 
 use super::Interpreter;
 use crate::application_file::suggest;

@@ -1,5 +1,5 @@
 use super::Centre;
-use crate::{mapping::ColumnMapping, roster::applications};
+use crate::{lists::applications, mapping::ColumnMapping};
 
 /// Returns a line for each applicant in `zip`, and then for each error.
 fn read(zip: &[u8]) -> Vec<String> {
@@ -72,7 +72,7 @@ fn one_roster_1_2_takes_roles_from_their_own_file() {
 fn a_teacher_whose_role_has_ended_is_left_out() {
     assert_eq!(
         read(include_bytes!(
-            "../../../clerk-files/rosters/oneroster-ended-role.zip"
+            "../../../clerk-files/applicants/oneroster-ended-role.zip"
         )),
         [
             "2: 270201|user1|Asha Patil|Pune",
@@ -85,7 +85,7 @@ fn a_teacher_whose_role_has_ended_is_left_out() {
 fn a_zipped_folder_is_read_and_an_export_of_changes_is_refused() {
     assert_eq!(
         read(include_bytes!(
-            "../../../clerk-files/rosters/oneroster-in-a-folder.zip"
+            "../../../clerk-files/applicants/oneroster-in-a-folder.zip"
         )),
         [
             "2: 270231|user1|Asha Patil|Pune",
@@ -93,7 +93,7 @@ fn a_zipped_folder_is_read_and_an_export_of_changes_is_refused() {
         ]
     );
     let refused = read(include_bytes!(
-        "../../../clerk-files/rosters/oneroster-changes-only.zip"
+        "../../../clerk-files/applicants/oneroster-changes-only.zip"
     ));
     assert!(
         refused.len() == 1 && refused[0].contains("only what has changed"),

@@ -5,8 +5,8 @@ use std::sync::LazyLock;
 
 use super::Field;
 use crate::{
+    lists::headers::{EXACT, SYNONYMS},
     mapping::SKIP,
-    roster::headers::{EXACT, SYNONYMS},
     tables::{
         kind::{COUNTING, Kind},
         vocabulary::{Rule, Synonyms, Vocabulary},

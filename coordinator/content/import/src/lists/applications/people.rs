@@ -12,14 +12,14 @@ use super::{
 use crate::{
     digits::digit,
     fault::{ImportErrors, Problem, RowError, condensed},
-    mapping::{ColumnMapping, SKIP},
-    roster::{
+    lists::{
         Source,
         cells::{self, Faults, NAME_CHARS_MAX},
         headers::EXACT,
         sheets,
         values::optional_name,
     },
+    mapping::{ColumnMapping, SKIP},
     tables::{
         header::{self, Header},
         kind::{Kind, Layout},

@@ -115,8 +115,8 @@ pub(super) fn of_cell(column: &'static str, cell: &str, extra_permille: u16, fau
 #[cfg(test)]
 mod tests {
     use crate::{
+        lists::applications::{Field, read},
         mapping::ColumnMapping,
-        roster::applications::{Field, read},
     };
 
     /// Reads a row with these further `columns` and `cells`. Returns its needs, or the error.

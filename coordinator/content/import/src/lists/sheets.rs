@@ -3,7 +3,7 @@
 
 use protocol::wording::and_more;
 
-use super::{ROSTER_ROWS_MAX, Source, WORKBOOK_ROWS_MAX, source::advise_csv};
+use super::{LIST_ROWS_MAX, Source, WORKBOOK_ROWS_MAX, source::advise_csv};
 use crate::{
     fault::{ERRORS_MAX, ImportErrors, Problem, RowError, excerpt},
     mapping::ColumnMapping,
@@ -89,7 +89,7 @@ pub(super) fn read<'a>(
 ) -> Result<Sheets<'a>, ImportErrors> {
     let ((mut tables, others), rest) = match source {
         Source::Text(text) => {
-            let (table, rest) = Batches::first(text, ROSTER_ROWS_MAX, is_header)?;
+            let (table, rest) = Batches::first(text, LIST_ROWS_MAX, is_header)?;
             ((vec![table], Vec::new()), Some(rest))
         }
         Source::Workbook(bytes) => (

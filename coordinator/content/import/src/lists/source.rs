@@ -10,10 +10,10 @@ use crate::{
 };
 
 /// The maximum number of rows in one file: a whole state's applicants, with room to spare.
-pub const ROSTER_ROWS_MAX: usize = papers::cards::CARDS_MAX;
+pub const LIST_ROWS_MAX: usize = papers::cards::CARDS_MAX;
 
 /// The maximum size of a list in CSV. A row with a name and a school in Marathi has about 250 bytes.
-pub const ROSTER_BYTES_MAX: usize = 512 << 20;
+pub const LIST_BYTES_MAX: usize = 512 << 20;
 
 /// The maximum number of rows in a workbook. All its cells are in memory at once, and a few compressed bytes can expand
 /// to hundreds of cells.
@@ -24,7 +24,7 @@ pub(crate) enum Source<'a> {
     Workbook(&'a [u8]),
 }
 
-/// Returns whether a file that begins with `head` is read as text, and may therefore have up to [`ROSTER_BYTES_MAX`].
+/// Returns whether a file that begins with `head` is read as text, and may therefore have up to [`LIST_BYTES_MAX`].
 pub fn is_text(head: &[u8]) -> bool {
     !Archive::is_one(head) && !head.starts_with(&COMPOUND)
 }
@@ -34,7 +34,7 @@ impl<'a> Source<'a> {
         if !is_text(bytes) {
             return Ok(Self::Workbook(bytes));
         }
-        table::decoded(bytes, ROSTER_BYTES_MAX)
+        table::decoded(bytes, LIST_BYTES_MAX)
             .map(Self::Text)
             .map_err(|problem| ImportErrors::only(1, &problem))
     }

@@ -9,12 +9,12 @@ use super::{
 use crate::{
     digits::{self, digit},
     fault::{ImportErrors, Problem},
-    mapping::ColumnMapping,
-    roster::{
+    lists::{
         cells::{self, CENTRE_CHARS_MAX, Faults, NAME_CHARS_MAX, SHORT_CHARS_MAX},
         needs,
         values::{is_yes, optional_name},
     },
+    mapping::ColumnMapping,
     tables::{
         header::{self, Header},
         kind::Layout,

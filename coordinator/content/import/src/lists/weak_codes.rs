@@ -92,7 +92,7 @@ mod tests {
     };
 
     use super::*;
-    use crate::{mapping::ColumnMapping, roster::applications};
+    use crate::{lists::applications, mapping::ColumnMapping};
 
     fn random(seed: u32) -> String {
         let hash = Hash::blake3(&seed.to_be_bytes());

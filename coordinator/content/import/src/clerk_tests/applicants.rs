@@ -4,13 +4,13 @@ use std::fmt::Write;
 
 use super::{assert_refused, bytes};
 use crate::{
+    lists::applications::{self, Applications, Field},
     mapping::ColumnMapping,
-    roster::applications::{self, Applications, Field},
 };
 
 fn read(name: &str) -> Applications {
     let none = ColumnMapping::default();
-    applications::read(&bytes(&format!("rosters/{name}")), &none, &none)
+    applications::read(&bytes(&format!("applicants/{name}")), &none, &none)
 }
 
 /// Reads a file, and renders one line for each applicant and then one for each error.

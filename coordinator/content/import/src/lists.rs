@@ -15,4 +15,4 @@ mod weak_codes;
 
 pub use self::applications::people;
 pub(crate) use self::source::Source;
-pub use self::source::{ROSTER_BYTES_MAX, ROSTER_ROWS_MAX, WORKBOOK_ROWS_MAX, is_text};
+pub use self::source::{LIST_BYTES_MAX, LIST_ROWS_MAX, WORKBOOK_ROWS_MAX, is_text};

@@ -3,7 +3,7 @@
 use super::headers::MONTH_FIRST;
 use crate::{
     fault::Problem,
-    roster::{cells::Faults, needs},
+    lists::{cells::Faults, needs},
     tables::{table::Row, vocabulary::words},
 };
 

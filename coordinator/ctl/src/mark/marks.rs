@@ -296,8 +296,7 @@ async fn import(request: ImportMarks, client: &Client, output: &Output) -> Resul
 }
 
 async fn withdraw(request: WithdrawMarks, client: &Client, output: &Output) -> Result<(), Failure> {
-    let (sitting, item) = (request.sitting, request.item);
-
+    let item = request.item;
     let done = output.spin("withdrawing marks", client.call(request)).await?;
     output.show(&done, |done| {
         let moderations = match done.moderations {

@@ -58,10 +58,6 @@ pub(super) fn describe(warning: &PlanWarning, row: &SittingRow) -> String {
                 row.paper
             )
         }
-        PlanWarning::ExtraTimeOverlaps { other, candidates } => format!(
-            "with their extra time, {candidates} may still be writing when the later of this sitting and {other} opens; {}",
-            replan("opens")
-        ),
         PlanWarning::NeedsAllotment { candidates } => format!(
             "{} several sittings in their district, and cannot sit until: parikshactl exam allot {exam}",
             counted(candidates, "candidate has", "candidates have")

@@ -225,6 +225,7 @@ async fn start_maintenance(core: &Core, data: &Path, tasks: &Tasks) {
     let finisher = UpgradeFinisher {
         centre: core.centre.clone(),
         cluster_key: core.cluster_key.clone(),
+        clock: core.clock.clone(),
         data: data.to_owned(),
         stop: tasks.child_token(),
     };

@@ -6,4 +6,4 @@ pub mod approvals;
 pub mod audit;
 pub mod examiners;
 pub mod named;
-pub mod officer_secret;
+pub mod token_secret;

@@ -1,9 +1,5 @@
 //! Results that are files, and their media types.
 
-use protocol::ids::SittingId;
-
-use crate::{ScoreWarning, WarningKind};
-
 /// Tables, which begin with a header line.
 pub const CSV: &str = "text/csv; charset=utf-8";
 /// An Excel workbook.
@@ -26,8 +22,6 @@ pub type ChunkError = Box<dyn std::error::Error + Send + Sync>;
 pub struct Download {
     /// For the `Content-Type` header.
     pub media_type: &'static str,
-    /// The warnings about the scores from which the file is generated.
-    pub warnings: Vec<(SittingId, WarningKind)>,
     /// The file's content. Fetching a chunk may block on disk I/O. After an error the file must be treated as
     /// incomplete.
     pub chunks: Box<dyn Iterator<Item = Result<Vec<u8>, ChunkError>> + Send>,
@@ -54,16 +48,7 @@ impl Download {
     ) -> Self {
         Self {
             media_type,
-            warnings: Vec::new(),
             chunks: Box::new(chunks),
         }
-    }
-
-    /// Adds the warnings about one sitting's scores.
-    #[must_use]
-    pub fn with_warnings(mut self, sitting: SittingId, warnings: &[ScoreWarning]) -> Self {
-        self.warnings
-            .extend(warnings.iter().map(|warning| (sitting, warning.kind)));
-        self
     }
 }

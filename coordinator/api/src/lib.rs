@@ -2,12 +2,11 @@
 //! ([`context_file`]). Times are milliseconds since 1970 (UTC).
 //!
 //! Operations are declared in groups that follow an exam's life: [`prepare`], [`exam_day`], [`close`], [`mark`] and [`publish`]. Beside
-//! those are [`access`], [`machines`] and [`by_batch`]. Their handlers are in the service's groups of the same names.
+//! those are [`access`] and [`machines`]. Their handlers are in the service's groups of the same names.
 //!
 //! The doc comments of operations and of the types that they send become `docs/reference/ops.openapi.json`.
 
 pub mod access;
-pub mod by_batch;
 pub mod close;
 pub mod context_file;
 pub mod download;
@@ -29,9 +28,6 @@ pub mod publish;
 pub mod tables;
 
 pub use access::act::{ActKind, Awaited};
-pub use by_batch::roster::{
-    REGISTERED_PAGE, Registered, RosterChecked, RosterChunk, RosterEntry, RosterTaken,
-};
 pub use download::{Document, Download};
 pub use exam_day::alarms::{
     Alarm, AlarmKind, AlarmPlace, CertificateCause, LogFault, Named, Severity,
@@ -58,23 +54,19 @@ pub use machines::{
     members::{JoinTokenMade, MakeNodeToken, NodeInvitation, NodeRow, VenuesToInvite},
 };
 pub use mark::keys::{
-    CHANGES_NAMED_MAX, KeyChange, KeyCorrected, KeyEffect, KeyPreview, MarksChange, ReachedTest, ScoreAgain,
-    TestEffect,
+    CHANGES_NAMED_MAX, KeyChange, KeyCorrected, KeyEffect, KeyPreview, MarksChange, ReachedTest, TestEffect,
 };
 pub use mark::marks::bodies::{
     ChangedMark, MarkedQuestion, MarkingRow, MarksTaken, MarksWithdrawn, NewMark, ScriptToMark, SetTolerance,
     SittingItem,
 };
-pub use mark::review::{
-    CorrectNames, Decide, DecisionRow, NameChange, NameCorrection, NamesCorrected, PastSitting, ReviewAnswer,
-    ReviewRow, ShownName,
+pub use mark::{
+    analysis::AnalysisRow,
+    records::{AttemptRow, Difference, ReconciledDistrict, Reconciliation, ResponseRow, SubmissionRow},
+    review::{Decide, DecisionRow, ReviewAnswer, ReviewRow},
+    score_warnings::{ScoreWarning, WarningKind},
+    stored_scores::ScoreSetRow,
 };
-pub use mark::score_warnings::{ScoreWarning, WARNINGS_HEADER, WarningKind};
-pub use mark::stored_scores::bodies::{
-    AttemptRow, Difference, ReconciledDistrict, Reconciliation, ResponseRow, ResultRow, ScoreRequest, Scored,
-    SubmissionRow,
-};
-pub use mark::stored_scores::sets::{AnalysisRow, ChangedItem, ChangedRow, ScoreSetRow};
 pub use operation::{
     Body, BodyKind, Call, Method, Operation, Output, PersonalData, Reply, Spec, Upload, Visit,
 };
@@ -82,7 +74,7 @@ pub use parameter::{BadRequest, Parameter, Parameters};
 pub use permission::Permission;
 pub use prepare::concerned::{Concerned, OnExam};
 pub use prepare::electives::{NamedCandidates, OtherMaximum};
-pub use prepare::release::{AddOfficer, Decided, OfficerRow, ScheduleRequest, ShareRow, WithdrawRequest};
+pub use prepare::release::{Decided, ScheduleRequest, ShareRow, WithdrawRequest};
 pub use prepare::{
     papers::{PaperCompared, PaperImported, PaperRow},
     sittings::{CreateSitting, PlanWarning, PlannedSitting, SittingRow},
@@ -90,11 +82,8 @@ pub use prepare::{
 pub use problem::ProblemBody;
 pub use protocol::zone::HEADER as ZONE_HEADER;
 
-/// The maximum size of a file in a request body, such as a roster, a paper or a part of a log.
+/// The maximum size of a file in a request body, such as a paper or a part of a log.
 pub const UPLOAD_BYTES_MAX: usize = 64 * 1024 * 1024;
 
-/// The maximum size of a JSON body. It fits a chunk of a roster with the longest names.
+/// The maximum size of a JSON body. It fits a chunk of registrations with the longest names.
 pub const JSON_BYTES_MAX: usize = 2 * 1024 * 1024;
-
-/// The header that carries an officer's token, beside the operators' token in `Authorization`.
-pub const OFFICER_HEADER: &str = "pariksha-officer";

@@ -4,14 +4,13 @@
 use std::{any::TypeId, collections::BTreeSet, path::Path};
 
 use daemon::generated_docs;
-use protocol::openapi::{self, Api, BearerScheme, Body, Header, Response, Type};
+use protocol::openapi::{self, Api, BearerScheme, Body, Response, Type};
 use protocol::role::Role;
 use schemars::JsonSchema;
 use serde_json::Value;
 
 use crate::{
-    AttemptRow, ChangedRow, Method, OFFICER_HEADER, Operation, Parameter, Permission, PersonalData,
-    ProblemBody, ResultRow, Spec, Upload, Visit,
+    AttemptRow, Method, Operation, Parameter, Permission, PersonalData, ProblemBody, Spec, Upload, Visit,
     access::{examiners, named::Named},
     download, operations,
 };
@@ -96,11 +95,6 @@ impl Docs {
 
 fn describe((spec, docs): (Spec, Docs)) -> openapi::Operation {
     let (summary, description) = docs.summary_and_description();
-    let officer = Header {
-        name: OFFICER_HEADER,
-        description: "An officer's secret, beside the operators' token; a session needs none. Once there are officers, one makes a request, and another approves it or sends the same.",
-        value: Type::of::<String>(),
-    };
     let error = Response {
         description: "An error. `docs/reference/ops-api.md` lists their types.".into(),
         body: Some(Body::Problem(Type::of::<ProblemBody>())),
@@ -129,7 +123,7 @@ fn describe((spec, docs): (Spec, Docs)) -> openapi::Operation {
             _ => Some("operator"),
         },
         parameters: docs.parameters.clone(),
-        headers: Vec::from_iter((spec.permission == Permission::Officers).then_some(officer)),
+        headers: Vec::new(),
         request: docs.request,
         responses: vec![Response::new(status, "Done.", docs.response), error],
     }
@@ -153,11 +147,7 @@ fn document() -> String {
             },
         ],
         operations: declarations().into_iter().map(describe).collect(),
-        other_schemas: vec![
-            Type::of::<AttemptRow>(),
-            Type::of::<ChangedRow>(),
-            Type::of::<ResultRow>(),
-        ],
+        other_schemas: vec![Type::of::<AttemptRow>()],
     };
     api.document()
 }

@@ -1,9 +1,11 @@
-//! From answers to marks: what markers give, key corrections, answers under review, and a sitting's stored scores.
+//! From answers to marks: what markers give, key corrections, answers under review, and a sitting's analysis and records.
 
+pub mod analysis;
 pub mod corrections;
 pub mod doubts;
 pub(crate) mod keys;
 pub mod marks;
-pub(crate) mod review;
+pub mod records;
+pub mod review;
 pub(crate) mod score_warnings;
 pub mod stored_scores;

@@ -26,8 +26,8 @@ pub enum BodyKind {
     Json,
     /// A file of at most [`crate::UPLOAD_BYTES_MAX`].
     Upload,
-    /// A file of at most [`import::roster::ROSTER_BYTES_MAX`]. Only the console accepts such a body.
-    Roster,
+    /// A file of at most [`import::lists::LIST_BYTES_MAX`]. Only the console accepts such a body.
+    List,
 }
 
 /// What an operation does with candidates' personal data. Audit log entries cannot be erased, so unless this is `None`,

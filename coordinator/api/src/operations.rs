@@ -6,11 +6,10 @@
 use crate::{
     Operation, Spec, Visit,
     access::{accounts, approvals, audit, examiners},
-    by_batch::roster,
     close::{closings, endings, screening},
     exam_day::{amendments, cases, deliveries, halls, monitoring, overview, readiness},
     machines::{backups, districts, lan, logs, members, one_pc, zone},
-    mark::{corrections, marks, stored_scores},
+    mark::{analysis, corrections, marks, records, review, stored_scores},
     prepare::{
         allotment, banks, board, candidate_data, candidates, cards, class_tests, debarments, exams, papers,
         registrations, shares, shifts, sittings, slips, test_banks, venues,
@@ -31,8 +30,8 @@ where
     V: approvals::Visitor + shares::Visitor + candidates::Visitor + amendments::Visitor + slips::Visitor,
     V: accounts::Visitor + audit::Visitor + overview::Visitor + halls::Visitor + cases::Visitor,
     V: endings::Visitor + zone::Visitor + held_marks::Visitor + corrections::Visitor,
-    V: examiners::Visitor + reports::Visitor,
-    V: board::Visitor + roster::Visitor + banks::Visitor + test_banks::Visitor + allotment::Visitor,
+    V: examiners::Visitor + reports::Visitor + analysis::Visitor + records::Visitor + review::Visitor,
+    V: board::Visitor + banks::Visitor + test_banks::Visitor + allotment::Visitor,
     V: exams::Visitor + registrations::Visitor + venues::Visitor + cards::Visitor + closings::Visitor,
     V: results::Visitor + publications::Visitor + portal::Visitor + objections::Visitor,
     V: debarments::Visitor + shifts::Visitor + class_tests::Visitor + class_marks::Visitor,
@@ -45,7 +44,6 @@ where
     lan::Visitor::visit_all(visitor);
     zone::Visitor::visit_all(visitor);
     districts::Visitor::visit_all(visitor);
-    roster::Visitor::visit_all(visitor);
     candidates::Visitor::visit_all(visitor);
     candidate_data::Visitor::visit_all(visitor);
     debarments::Visitor::visit_all(visitor);
@@ -71,7 +69,10 @@ where
     deliveries::Visitor::visit_all(visitor);
     halls::Visitor::visit_all(visitor);
     cases::Visitor::visit_all(visitor);
+    records::Visitor::visit_all(visitor);
     stored_scores::Visitor::visit_all(visitor);
+    analysis::Visitor::visit_all(visitor);
+    review::Visitor::visit_all(visitor);
     marks::Visitor::visit_all(visitor);
     corrections::Visitor::visit_all(visitor);
     closings::Visitor::visit_all(visitor);

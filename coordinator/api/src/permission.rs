@@ -36,11 +36,11 @@ pub enum Permission {
     Objections,
     /// Reading anonymous answers and marking them. A marker does so only under their own name.
     Marking,
-    /// Reading rosters, answers, accounts and the audit log.
+    /// Reading registrations, answers, accounts and the audit log.
     Records,
     /// Reading scores and anything else that shows which answers are right.
     Results,
-    /// Computing scores, and deciding which answers are right.
+    /// Deciding which answers are right.
     Scoring,
     /// Operations that one officer normally carries out alone. In an exam, some need a second officer's
     /// countersignature.

@@ -107,30 +107,6 @@ pub const MARKS: Table = Table {
     ],
 };
 
-/// The merit list over several sittings.
-pub const NORMALISED: Table = Table {
-    name: "normalised",
-    columns: &[
-        ("rank", Whole),
-        ("percentile", Decimal(7)),
-        ("candidate", Whole),
-        ("roll", Text),
-        ("name", Text),
-        ("district", Text),
-        ("sitting", Whole),
-        ("total", MARKS_COLUMN),
-        ("wrong", Whole),
-        ("at_most", Whole),
-        ("slot_candidates", Whole),
-        ("review", Whole),
-        ("key_version", Whole),
-        ("policy", Text),
-        ("below_minimum", Text),
-        ("outdated", Text),
-        ("warnings", Text),
-    ],
-};
-
 /// The tables of a sitting's export.
 pub const EXPORTED: [Table; 4] = [RESULTS, RESPONSES, EVENTS, MARKS];
 

@@ -210,7 +210,7 @@ impl Client {
         let media_type = match spec.body {
             None => return (request, upload),
             Some(BodyKind::Json) => download::JSON,
-            Some(BodyKind::Upload | BodyKind::Roster) => download::BINARY,
+            Some(BodyKind::Upload | BodyKind::List) => download::BINARY,
         };
         let request = request.header(header::CONTENT_TYPE, media_type);
         (request.body(upload.body(body)), upload)

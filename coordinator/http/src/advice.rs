@@ -44,26 +44,16 @@ Remedy::ResetAccount => "the command is parikshactl account reset".into(),
         Remedy::CheckWebRequests => "parikshactl web list says why".into(),
         Remedy::ListPapers => list("paper"),
         Remedy::ComparePaper => "the command is parikshactl paper compare".into(),
-        Remedy::ListOfficers => list("officer"),
         Remedy::ListRequests | Remedy::Approve(_) => "parikshactl approval list shows what waits".into(),
-        Remedy::GiveOfficerToken => "sign in with parikshactl login, or give an officer's token with --officer-token FILE".into(),
-        Remedy::MakeOfficerSecret => "`parikshactl officer secret FILE` makes one and prints its hash".into(),
-        Remedy::AppointByHash(name) => format!(
-            "{name} runs `parikshactl officer secret FILE` and tells two officers the hash that it prints; each of them runs \
-             `parikshactl officer add {name} --secret-hash HASH`"
-        ),
         Remedy::ListExams => list("exam"),
         Remedy::ListVenues => list("venue"),
         Remedy::ListSittings => list("sitting"),
         Remedy::ListLostSittings => "`parikshactl sitting lost` lists them".into(),
         Remedy::CloseLater => "give a later --closes".into(),
         Remedy::GiveMinutes => "give that with --minutes".into(),
-        Remedy::Score(sitting) => format!("score it first (parikshactl result score {sitting})"),
+        Remedy::Adopt(sitting) => format!("`parikshactl exam adopt NAME --sittings {sitting}` takes it into an exam, which gives it a result"),
         Remedy::Annul(exam, sitting) => format!("`parikshactl exam annul {exam} --sitting {sitting} --venue NAME` makes an exam centre's attempts count for nobody"),
         Remedy::SeeExamResults(exam) => format!("the command is parikshactl exam results {exam}"),
-        Remedy::ListScoreSets(sitting) => {
-            format!("parikshactl result versions {sitting} lists what there is")
-        }
         Remedy::ListMarkedItems(sitting) => {
             format!("parikshactl marks status {sitting} lists the questions marked by hand")
         }

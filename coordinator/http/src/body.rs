@@ -39,20 +39,20 @@ pub async fn read(
             read.await.map_err(|_| too_slow())??.into()
         }
         Some(BodyKind::Json) => read_bounded(body, JSON_BYTES_MAX, silence).await?.into(),
-        Some(BodyKind::Roster) if body.size_hint().lower() > UPLOAD_BYTES_MAX as u64 => {
+        Some(BodyKind::List) if body.size_hint().lower() > UPLOAD_BYTES_MAX as u64 => {
             Bytes::from_owner(Upload {
                 _permit: majority_of_permits(service)?,
                 bytes: read_bounded(body, LIST_BYTES_MAX, silence).await?,
             })
         }
-        Some(BodyKind::Upload | BodyKind::Roster) => Bytes::from_owner(Upload {
+        Some(BodyKind::Upload | BodyKind::List) => Bytes::from_owner(Upload {
             _permit: service.upload_permit()?,
             bytes: read_bounded(body, UPLOAD_BYTES_MAX, silence).await?,
         }),
     })
 }
 
-/// Acquires more than half of the upload permits, so that only one large roster is in memory at a time.
+/// Acquires more than half of the upload permits, so that only one large list is in memory at a time.
 fn majority_of_permits(service: &Service) -> Result<OwnedSemaphorePermit, ServiceError> {
     let mut permit = service.upload_permit()?;
     for _ in 0..service.uploads_max() / 2 {

@@ -43,7 +43,6 @@ pub fn status_of(kind: ErrorKind) -> (StatusCode, &'static str) {
         ErrorKind::TooSlow => (StatusCode::REQUEST_TIMEOUT, "too-slow"),
         ErrorKind::BadRequest => (StatusCode::BAD_REQUEST, "bad-request"),
         ErrorKind::TokenInvalid => (StatusCode::UNAUTHORIZED, "token-invalid"),
-        ErrorKind::OfficerTokenInvalid => (StatusCode::UNAUTHORIZED, "officer-token-invalid"),
         ErrorKind::SignInRefused => (StatusCode::UNAUTHORIZED, "sign-in-refused"),
         ErrorKind::CodeNeeded => (StatusCode::FORBIDDEN, "code-needed"),
         ErrorKind::Forbidden => (StatusCode::FORBIDDEN, "forbidden"),

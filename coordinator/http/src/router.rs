@@ -17,8 +17,8 @@ use axum::{
 use daemon::blocking::blocking_stream;
 use futures::future::BoxFuture;
 use ops_api::{
-    CA_HEADER, COORDINATORS_HEADER, Download, Method, OFFICER_HEADER, Output, Parameters, Permission, Reply,
-    Spec, Visit, WARNINGS_HEADER, ZONE_HEADER, download::JSON, dry_run, operations,
+    CA_HEADER, COORDINATORS_HEADER, Download, Method, Output, Parameters, Permission, Reply, Spec, Visit,
+    ZONE_HEADER, download::JSON, dry_run, operations,
 };
 use service::{Caller, Credentials, Handler, Service, ServiceError};
 
@@ -143,7 +143,6 @@ fn credentials(head: &Parts) -> Credentials<'_> {
     let text = |name: &str| Some(head.headers.get(name)?.to_str().unwrap_or_default());
     Credentials {
         token: text(header::AUTHORIZATION.as_str()).and_then(|value| value.strip_prefix("Bearer ")),
-        officer_token: text(OFFICER_HEADER),
         address: head
             .extensions
             .get()
@@ -166,13 +165,7 @@ fn respond(reply: Reply) -> Response {
 /// one.
 fn stream(download: Download) -> Response {
     let body = Body::from_stream(blocking_stream(download.chunks));
-    let mut response = ([(header::CONTENT_TYPE, download.media_type)], body).into_response();
-    let warnings = download.warnings.iter();
-    let warnings: Vec<String> = warnings
-        .map(|(sitting, kind)| format!("{sitting}={}", kind.name()))
-        .collect();
-    set_header(&mut response, WARNINGS_HEADER, warnings.join(", "));
-    response
+    ([(header::CONTENT_TYPE, download.media_type)], body).into_response()
 }
 
 /// Sets a header, unless `value` is empty or invalid.

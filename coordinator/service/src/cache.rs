@@ -18,10 +18,7 @@ use ops_api::{
     },
     prepare::exams::ExamDetail,
 };
-use papers::{
-    analysis::{Analysis, ItemReport},
-    normalise::Placed,
-};
+use papers::analysis::{Analysis, ItemReport};
 use protocol::{
     exam::ExamId,
     hash::Hash,
@@ -32,7 +29,7 @@ use protocol::{
 use state::{HallRoll, Reconciliation, ScoreSetKey, State};
 
 use self::slow_value::SlowValue;
-use crate::{Service, ServiceError, blocking};
+use crate::{Service, ServiceError};
 
 /// The lifetime of cached live values. Allowing for computation and transfer, a change reaches the browser within two
 /// seconds. A [`SlowValue`] adds up to three more.
@@ -97,13 +94,11 @@ pub(crate) struct Caches {
     pub(crate) saving_bank: tokio::sync::Mutex<()>,
     /// Locked from the proposal of a draw until its number is known.
     pub(crate) numbering_draw: tokio::sync::Mutex<()>,
-    /// The item analysis of each set of scores, with a histogram from whole marks to the number of candidates.
-    pub(crate) analysis: Cache<ScoreSetKey, (Analysis, BTreeMap<i64, u32>)>,
+    /// The item analysis of each sitting by each key, with a histogram from whole marks to the number of candidates.
+    pub(crate) analysis: Cache<(SittingId, KeyVersion), (Analysis, BTreeMap<i64, u32>)>,
     /// The item reports shown beside objections. They are cached apart from `analysis`, which each expert's answer
     /// invalidates, so that the next question does not wait for a recomputation.
     pub(crate) objected_items: Cache<(SittingId, KeyVersion), Vec<ItemReport>>,
-    /// Merit lists. Each entry is paired with the sitting in which its score was earned.
-    pub(crate) ranking: Cache<Vec<ScoreSetKey>, Vec<(Placed, SittingId)>>,
 }
 
 /// A cached value's version, which never decreases. All callers of one cache must get it from the same function.
@@ -158,21 +153,10 @@ impl Service {
         })
     }
 
-    /// Returns the cache version for values that depend only on the feed, such as the roster and the sittings. Incoming
+    /// Returns the cache version for values that depend only on the feed, such as the registrations and the sittings. Incoming
     /// answers do not advance it.
     pub(crate) fn feed_version(&self) -> Version {
         (self.centre.read(State::revision).0, 0)
-    }
-
-    pub(crate) async fn score_warnings(&self, set: ScoreSetKey) -> Result<Vec<ScoreWarning>, ServiceError> {
-        let staleness = self.staleness.clone();
-        let checked = async { Ok(blocking::run(move || staleness.warnings(set)).await??) };
-        Ok(self
-            .caches
-            .warnings
-            .get(set, self.report_version([set.sitting]), checked)
-            .await?
-            .to_vec())
     }
 
     /// Returns the cache version for values that change all the time. It advances at every tick, and with every new

@@ -14,7 +14,7 @@ pub enum Caller {
     Anonymous(IpAddr),
     /// The holder of the operators' token, outside strict mode.
     Operator,
-    /// The holder of both the operators' token and the named officer's secret.
+    /// The leader, when it acts in a test under the name of one PC's only officer.
     Officer(String),
     Person(Profile),
     /// A person without a role, who may call only [`examiners::OPERATIONS`], and only about her own tests.

@@ -16,9 +16,7 @@ use protocol::{
 };
 use state::{Rejection, RejectionKind};
 
-use crate::{
-    close::sheets::SheetError, mark::scoring::scorer::ScoreError, publish::portal_client::PortalError,
-};
+use crate::{close::sheets::SheetError, publish::portal_client::PortalError};
 
 /// The error that every operation returns.
 #[derive(Debug, thiserror::Error)]
@@ -41,8 +39,6 @@ pub enum ErrorKind {
     BadRequest,
     /// The token is missing or invalid, or is not of the kind that the operation needs.
     TokenInvalid,
-    /// The officer's secret that was sent belongs to no active officer.
-    OfficerTokenInvalid,
     /// The name, password, code or invitation is wrong.
     SignInRefused,
     /// The caller is authenticated, but may not do this.
@@ -107,22 +103,17 @@ pub enum Remedy {
     CheckWebRequests,
     ListPapers,
     ComparePaper,
-    ListOfficers,
     ListRequests,
     /// Have an officer approve these requests.
     Approve(Box<Awaited>),
-    GiveOfficerToken,
-    MakeOfficerSecret,
-    /// Add the named officer using the hash of a secret that the officer generated.
-    AppointByHash(String),
     ListExams,
     ListVenues,
     ListSittings,
     ListLostSittings,
     CloseLater,
     GiveMinutes,
-    Score(SittingId),
-    ListScoreSets(SittingId),
+    /// Adopt this sitting by batch into an exam.
+    Adopt(SittingId),
     /// Read the results of the exam with this name, instead of a sitting's scores.
     SeeExamResults(String),
     /// Annul the sitting by an order. The string is the exam's name.
@@ -165,8 +156,7 @@ impl ServiceError {
         Self::new(ErrorKind::Unavailable, message)
     }
 
-    /// Builds the error which reports that a call has become pending `requests`. Keep the message's wording:
-    /// `parikshactl` 0.5.0 parses the ids out of it.
+    /// Builds the error which reports that a call has become pending `requests`.
     pub(crate) fn awaits_approval(kind: ActKind, why: String, requests: Vec<String>) -> Self {
         let approver = if kind == ActKind::NodeRemoval {
             "an officer"
@@ -282,22 +272,6 @@ impl From<EvidenceError> for ServiceError {
     }
 }
 
-impl From<ScoreError> for ServiceError {
-    fn from(error: ScoreError) -> Self {
-        match error {
-            ScoreError::UnknownSitting(_) => Self::not_found(error.to_string()).remedy(Remedy::ListSittings),
-            ScoreError::Propose(error) => error.into(),
-            ScoreError::Sealed(why) => Self::forbidden(why),
-            ScoreError::OnlyInExam { ref exam, .. } => {
-                Self::conflict(error.to_string()).remedy(Remedy::SeeExamResults(exam.clone()))
-            }
-            ScoreError::NoKey(_) | ScoreError::Key { .. } | ScoreError::Disk(_) | ScoreError::Failed(_) => {
-                Self::fault(error)
-            }
-        }
-    }
-}
-
 impl From<PortalError> for ServiceError {
     fn from(error: PortalError) -> Self {
         match error {
@@ -358,12 +332,10 @@ impl From<Rejection> for ServiceError {
             Rejection::HostOfCoordinator { coordinator, .. } => Remedy::RemoveCoordinator(coordinator),
             Rejection::AuthoritiesChanged => Remedy::CheckCa,
             Rejection::UnknownPaper(_) | Rejection::UnknownPaperVersion(_) => Remedy::ListPapers,
-            Rejection::UnknownOfficer(_) => Remedy::ListOfficers,
             Rejection::UnknownRequest(_) => Remedy::ListRequests,
             Rejection::UnknownAccount(_) => Remedy::ListAccounts,
             Rejection::UnknownToken(_) => Remedy::ListTokens,
-            Rejection::OfficerNeeded => Remedy::GiveOfficerToken,
-            Rejection::OfficerSecretTaken(_) | Rejection::OperatorsToken => Remedy::MakeOfficerSecret,
+            Rejection::OfficerNeeded => Remedy::SignIn,
             Rejection::UnknownSitting(_) => Remedy::ListSittings,
             Rejection::SittingWindow => Remedy::CloseLater,
             Rejection::UnknownItem { sitting, .. } => Remedy::ListMarkedItems(sitting),

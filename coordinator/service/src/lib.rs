@@ -3,7 +3,7 @@
 //! commands.
 //!
 //! The modules follow an exam's life cycle: `prepare`, `exam_day`, [`close`], [`mark`] and `publish`. There are also
-//! `access`, `machines` and `by_batch`. The crates `ops_api`, `ctl` and the console use the same names. The remaining
+//! `access` and `machines`. The crates `ops_api`, `ctl` and the console use the same names. The remaining
 //! modules are shared by all of these. Among them, `verdicts` withholds whatever depends on a sealed answer key,
 //! `attempt_counts` counts candidates without reading any attempt, and `attempt_scan` reads the attempts for the few
 //! queries that need them.
@@ -15,7 +15,6 @@ mod access;
 mod attempt_counts;
 mod attempt_scan;
 pub mod blocking;
-mod by_batch;
 mod cache;
 mod caller;
 pub mod close;
@@ -60,7 +59,6 @@ pub use self::{
 use self::{
     close::sheets::Sheets,
     exam_day::status::metrics::Gauges,
-    mark::scoring::staleness::Staleness,
     publish::{portal::PortalSync, results::ResultCaches},
 };
 
@@ -101,7 +99,6 @@ pub struct Service {
     certificates: OwnCertificates,
     metrics: Metrics,
     gauges: Gauges,
-    staleness: Staleness,
     uploads: Arc<Semaphore>,
     uploads_max: usize,
     tests: TestSettings,
@@ -135,7 +132,6 @@ impl Service {
         };
         let service = Self {
             gauges: Gauges::register(&deps.metrics),
-            staleness: Staleness::new(deps.centre.clone(), deps.cluster_key.clone()),
             centre: deps.centre,
             gateway: deps.gateway,
             backup: deps.backup,
@@ -206,11 +202,9 @@ impl Service {
         })
     }
 
-    /// Returns whether the cluster has a roster, or a sitting outside any exam. Only then does the console offer
-    /// sittings by batch.
-    pub fn has_batches(&self) -> bool {
-        self.centre
-            .read(|state| state.candidate_count() > 0 || state.sittings_in(None).next().is_some())
+    /// Returns whether an earlier version has left sittings outside any exam.
+    pub fn has_sittings_by_batch(&self) -> bool {
+        self.centre.read(|state| state.sittings_in(None).next().is_some())
     }
 
     /// Returns whether there is an examiner, or a test that a former one has left.
@@ -264,28 +258,6 @@ impl Service {
             return Err(ServiceError::conflict("a dry run changes nothing"));
         }
         Ok(self.centre.propose(&caller.audit_name(), command).await?)
-    }
-
-    /// Fails until the cluster's upgrade has enabled accounts, changes to sittings and the audit log. Checking early
-    /// saves people from reading a preview of something that they cannot do.
-    fn require_upgrade(&self) -> Result<(), ServiceError> {
-        if self.centre.read(State::has_accounts) {
-            return Ok(());
-        }
-        Err(
-            ServiceError::conflict("this is possible once the upgrade of the main server is finished")
-                .remedy(Remedy::FinishUpgrade),
-        )
-    }
-
-    /// Fails if the cluster's command level is below `level`, because older coordinators would misread the command.
-    /// `what` names the feature in the error message.
-    fn require_level(&self, level: u16, what: &str) -> Result<(), ServiceError> {
-        if self.centre.read(State::level) >= level {
-            return Ok(());
-        }
-        let why = format!("{what} is possible once the upgrade of the main server is finished");
-        Err(ServiceError::conflict(why).remedy(Remedy::FinishUpgrade))
     }
 
     /// Fails if any coordinator's disk is nearly full, because every coordinator stores all uploads.

@@ -4,18 +4,13 @@ use protocol::{
     exam::ExamId,
     ids::{PaperRef, SittingId},
 };
-use state::{
-    State,
-    exam::Exam,
-    examiners::{ExaminerId, TESTS_LEVEL},
-};
+use state::{State, exam::Exam, examiners::ExaminerId};
 
 use crate::{Caller, Remedy, Service, ServiceError};
 
 /// Returns who would own a test that the caller creates now. Returns `None` if she can create only an exam of the board.
 pub(crate) fn test_owner(state: &State, caller: &Caller) -> Option<ExaminerId> {
-    let is_sole_officer =
-        state.approves_alone() && state.level() >= TESTS_LEVEL && !matches!(caller, Caller::Program(_));
+    let is_sole_officer = state.approves_alone() && !matches!(caller, Caller::Program(_));
     caller
         .examiner()
         .or(is_sole_officer.then_some(ExaminerId::OFFICER))

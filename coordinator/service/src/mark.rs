@@ -1,13 +1,16 @@
 //! Turns answers into marks: manual marking (`marks`), key corrections (`keys`, and for tests `rulings`), and answers
-//! that a person must review (`review`).
+//! that a person must review (`review`). `analysis` and `records` report on one sitting.
 //!
-//! `scoring` computes one sitting's scores, and `stored_scores` exports and analyses them. An exam's result does not
-//! use stored scores: [`crate::publish`] computes it from the answer sheets.
+//! An exam's result is in [`crate::publish`], which computes it from the answer sheets.
 
+mod analysis;
 pub(crate) mod doubts;
 pub(crate) mod keys;
 pub(crate) mod marks;
+mod records;
+mod response_cell;
 pub(crate) mod review;
 pub(crate) mod rulings;
-pub mod scoring;
+pub(crate) mod scripts;
+pub(crate) mod sitting_key;
 pub(crate) mod stored_scores;

@@ -8,15 +8,13 @@ mod recent;
 pub(crate) mod shortfalls;
 mod sittings;
 
-use std::collections::BTreeMap;
-
 use ops_api::{AttemptRow, LogRow, NodeRow, PaperRow, ResponseRow, SignedHead, SubmissionRow};
 use protocol::{
     ids::{CandidateId, DistrictId, ItemNo, LogId},
     merge::{LatePolicy, MergedAttempt, Register},
     time::Instant,
 };
-use state::{Act, Group, State};
+use state::{Act, State};
 
 pub(crate) use self::sittings::{
     counted_sittings, district_terms, is_counted, lost_sittings, sitting, sittings,
@@ -31,7 +29,7 @@ pub(crate) use self::{
 /// never delayed for long.
 pub const CANDIDATES_AT_ONCE: usize = 500;
 
-/// The largest roster that is still scanned in full. Scanning a larger one takes many seconds, because most of it is on
+/// The most candidates that are still scanned in full. Scanning more takes many seconds, because most are on
 /// disk.
 const WALKED_WHOLE_MAX: usize = 1_000_000;
 
@@ -42,9 +40,9 @@ pub(crate) fn describe_act(state: &State, act: &Act) -> String {
     state.zone().restate(&state.describe(act))
 }
 
-/// Returns the candidates that searches and hall sheets consider. That is everybody, except that a very large roster
-/// leaves out batches and exams that are long over.
-pub(crate) fn working_roster(state: &State, now: Instant) -> Vec<CandidateId> {
+/// Returns the candidates that searches and hall sheets consider. That is everybody, except that a very large installation
+/// leaves out exams that are long over.
+pub(crate) fn current_candidates(state: &State, now: Instant) -> Vec<CandidateId> {
     if state.candidate_count() + state.exam_people_count() <= WALKED_WHOLE_MAX {
         state.candidate_ids()
     } else {
@@ -57,16 +55,6 @@ pub fn district_name(state: &State, id: DistrictId) -> String {
     state
         .district(id)
         .map_or_else(|| id.to_string(), |row| row.name.clone())
-}
-
-pub(crate) fn batches(state: &State) -> BTreeMap<String, usize> {
-    let mut sizes = BTreeMap::new();
-    for cohort in state.cohorts() {
-        if let Group::Batch(batch) = cohort.group {
-            *sizes.entry(batch.to_owned()).or_default() += cohort.size();
-        }
-    }
-    sizes
 }
 
 /// Lists all nodes. Those that have not joined yet have empty addresses.

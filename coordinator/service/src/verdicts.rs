@@ -102,8 +102,7 @@ async fn why_sealed(
         let all = || sittings.iter().filter_map(|id| state.sitting(*id));
         let by_exam = all().find_map(|one| state.sealed_by_exam(one.paper));
         let is_unrecorded = |paper: &PaperRef| {
-            state.has_exams()
-                && state.has_officers()
+            state.has_officers()
                 && state.key_opened(*paper).is_none()
                 && state.exam_of_paper(*paper).is_none()
                 && state.was_sat(*paper, now)

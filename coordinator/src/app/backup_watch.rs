@@ -25,7 +25,7 @@ pub(super) async fn run(centre: Centre, data: PathBuf, stop: CancellationToken) 
                 continue;
             };
             let (id, at) = (centre.id(), Instant(since_epoch.as_millis() as i64));
-            if centre.read(|state| state.has_accounts() && state.last_backup(id) != Some(at))
+            if centre.read(|state| state.last_backup(id) != Some(at))
                 && let Err(error) = centre.propose("coordinator", Command::NoteBackup(id, at)).await
             {
                 tracing::debug!(%error, "the time of the last backup is not recorded yet");

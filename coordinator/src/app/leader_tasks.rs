@@ -13,12 +13,11 @@ use cluster::{
         cluster_key::ClusterKey,
         paper_key::{make_check, paper_key},
     },
-    raft::Centre,
+    raft::{Centre, ProposeError},
 };
 use daemon::{CancellationToken, Clock};
 use protocol::{
     ids::{DistrictId, SittingId},
-    limits::ROSTER_PAGE_MAX,
     time::Instant,
 };
 use state::{
@@ -30,9 +29,8 @@ use state::{
 /// The polling interval. It is far below the two seconds within which a released paper key must reach the nodes.
 const EVERY: Duration = Duration::from_millis(100);
 
-/// Candidates' deferred moves to another district, and renewals of the keys for hall codes, are checked once in this
-/// many polls.
-const TURNS_A_MOVE: u64 = 10;
+/// Renewals of the keys for hall codes are checked once in this many polls.
+const TURNS_A_RENEWAL: u64 = 10;
 
 /// How often sittings that are long over are retired, which removes them from the nodes. The first run waits a whole
 /// interval, because a wrong clock at startup must not erase any photos.
@@ -46,9 +44,6 @@ const GATES_AFTER_MS: i64 = 24 * 3_600_000;
 
 /// The actor that the audit log names for a scheduled release of a paper.
 const BY: &str = "schedule";
-
-/// The actor that the audit log names for a candidate's deferred move to another district.
-const BY_ROSTER: &str = "roster";
 
 pub(crate) struct LeaderTasks {
     pub(crate) centre: Centre,
@@ -75,14 +70,13 @@ impl LeaderTasks {
                 continue;
             }
             self.release_due().await;
-            if turn.is_multiple_of(TURNS_A_MOVE) {
-                self.move_due().await;
+            if turn.is_multiple_of(TURNS_A_RENEWAL) {
                 self.renew_hall_keys().await;
             }
             if (turn + 1).is_multiple_of(turns_a_retirement) {
                 self.review_retirements(State::is_retirement_due).await;
             }
-            let revision = Some(self.centre.read(|state| (state.revision(), state.level())));
+            let revision = Some(self.centre.read(State::revision));
             if revision != seen
                 && self.make_site_keys().await
                 && self.review_retirements(State::lacks_retired).await
@@ -118,43 +112,26 @@ impl LeaderTasks {
         }
     }
 
-    /// Moves candidates to their new district, where that was deferred until their exams ended. Sittings that were
-    /// planned after the request do not delay the move further.
-    async fn move_due(&self) {
-        let now = self.now();
-        let due = self.centre.read(|state| state.due_moves(now));
-        for candidates in due.chunks(ROSTER_PAGE_MAX).map(<[_]>::to_vec) {
-            let count = candidates.len();
-            match self
-                .centre
-                .propose(BY_ROSTER, Command::ImportCandidates { candidates })
-                .await
-            {
-                Ok(_) => tracing::info!(candidates = count, "moved to their new district after their exam"),
-                Err(error) => {
-                    tracing::warn!(%error, "candidates could not be moved to their new district yet");
-                }
-            }
+    /// Proposes `command`, and returns whether it was applied. Waiting for an upgrade's finish is not worth a warning.
+    async fn propose(&self, command: Command) -> bool {
+        let name = command.spec().name;
+        match self.centre.propose("coordinator", command).await {
+            Ok(_) => return true,
+            Err(ProposeError::UpgradeNotFinished(_)) => {}
+            Err(error) => tracing::warn!(command = name, %error, "a command could not be applied yet"),
         }
+        false
     }
 
-    /// Proposes `command`, and returns whether it was applied.
     async fn propose_for_sites(&self, command: SiteCommand) -> bool {
-        let command = Command::Subject(SubjectCommand::Sites(command));
-        let name = command.spec().name;
-        let proposed = self.centre.propose("coordinator", command).await;
-        proposed
-            .inspect_err(|error| tracing::warn!(command = name, %error, "a command could not be applied yet"))
-            .is_ok()
+        self.propose(Command::Subject(SubjectCommand::Sites(command)))
+            .await
     }
 
     /// Sets the secret from which the sites' keys are derived, if it is missing. Returns `false` if that must be
     /// retried.
     async fn make_site_keys(&self) -> bool {
-        let is_due = self
-            .centre
-            .read(|state| state.has_exams() && !state.has_site_keys());
-        !is_due
+        self.centre.read(State::has_site_keys)
             || self
                 .propose_for_sites(SiteCommand::SetSecret(self.cluster_key.site_secret()))
                 .await
@@ -168,15 +145,10 @@ impl LeaderTasks {
             .centre
             .read(|state| state.districts().map(|(id, _)| id).collect());
         for district in districts {
-            if !self
-                .centre
-                .read(|state| state.has_exams() && is_due(state, district, now))
-            {
-                continue;
-            }
             let review = SubjectCommand::Retirement(RetirementCommand::Review(district));
-            if let Err(error) = self.centre.propose("coordinator", Command::Subject(review)).await {
-                tracing::warn!(%district, %error, "what a district's nodes keep could not be reviewed yet");
+            if self.centre.read(|state| is_due(state, district, now))
+                && !self.propose(Command::Subject(review)).await
+            {
                 return false;
             }
         }
@@ -211,16 +183,8 @@ impl LeaderTasks {
     /// centre restored from a backup gets the same secret that a cut-off district still has. Returns `false` if this
     /// must be retried.
     async fn make_telephone_key(&self, district: DistrictId) -> bool {
-        if !self
-            .centre
-            .read(|state| state.has_accounts() && state.telephone_key(district).is_none())
-        {
-            return true;
-        }
-        let command = Command::SetTelephoneKey(district, self.cluster_key.telephone_key(district));
-        let made = self.centre.propose("coordinator", command).await;
-        made.inspect_err(|error| tracing::warn!(%district, %error, "a telephone key could not be set yet"))
-            .is_ok()
+        let set = || Command::SetTelephoneKey(district, self.cluster_key.telephone_key(district));
+        self.centre.read(|state| state.telephone_key(district).is_some()) || self.propose(set()).await
     }
 
     /// Updates the gates of current sittings: the hashes and versions that a node must match to serve them. Returns
@@ -246,9 +210,7 @@ impl LeaderTasks {
                 let Some(gate) = self.centre.read(|state| state.due_gate(sitting, district)) else {
                     continue;
                 };
-                let command = Command::SetGate { district, gate };
-                if let Err(error) = self.centre.propose("coordinator", command).await {
-                    tracing::warn!(%sitting, %district, %error, "a sitting's gate could not be set yet");
+                if !self.propose(Command::SetGate { district, gate }).await {
                     return false;
                 }
             }

@@ -17,11 +17,7 @@ use cluster::{
 use daemon::CancellationToken;
 use ops_api::context_file::ContextFile;
 use protocol::{feed::CoordinatorEntry, history::History, wire::join::Newcomer};
-use state::{
-    Command, LEVEL, State,
-    bounds::HOST_NAMES_MAX,
-    histories::{HISTORIES_LEVEL, HistoryCommand},
-};
+use state::{Command, LEVEL, State, bounds::HOST_NAMES_MAX, histories::HistoryCommand};
 
 use super::lan_certificates;
 use crate::data_dir::{founding_file, lost_file};
@@ -164,7 +160,7 @@ impl Maintenance {
     async fn note_restored(&self) -> Result<()> {
         let pending = history::pending(&self.data).context("history.json cannot be read; delete it")?;
         let is_noted = |history: History| self.centre.read(State::restored_at) >= Some(history.began);
-        if pending.is_some_and(|history| !is_noted(history)) && self.centre.read(State::has_exams) {
+        if pending.is_some_and(|history| !is_noted(history)) {
             let command = state::SubjectCommand::Closing(state::closings::ClosingCommand::NoteRestored);
             self.propose_with_retry("recover", Command::Subject(command))
                 .await;
@@ -176,7 +172,7 @@ impl Maintenance {
     /// `false` if it recorded none.
     async fn record_history(&self) -> Result<bool> {
         let pending = history::pending(&self.data).context("history.json cannot be read; delete it")?;
-        let Some(mut history) = pending.filter(|_| self.centre.read(State::level) >= HISTORIES_LEVEL) else {
+        let Some(mut history) = pending else {
             return Ok(false);
         };
         if !self.centre.other_members().is_empty() && self.centre.read(State::history_id) != history.id {
@@ -187,19 +183,30 @@ impl Maintenance {
             );
         }
         let restore = state::SubjectCommand::Histories(HistoryCommand::Restore(self.centre.id(), history));
-        self.propose_with_retry("recover", Command::Subject(restore))
-            .await;
+        if !self
+            .propose_with_retry("recover", Command::Subject(restore))
+            .await
+        {
+            return Ok(false);
+        }
         history::remove_pending(&self.data).context("history.json cannot be removed")?;
         Ok(true)
     }
 
-    /// Proposes `command`, retrying until it is applied or rejected.
-    async fn propose_with_retry(&self, by: &str, command: Command) {
-        while let Err(error) = self.centre.propose(by, command.clone()).await {
-            if let ProposeError::Rejected(why) = error {
-                return tracing::warn!(command = command.spec().name, %why, "the centre says no");
+    /// Proposes `command`, retrying until it is applied or rejected. Returns `false` if it must wait for the upgrade's
+    /// finish.
+    async fn propose_with_retry(&self, by: &str, command: Command) -> bool {
+        let name = command.spec().name;
+        loop {
+            match self.centre.propose(by, command.clone()).await {
+                Ok(_) => return true,
+                Err(ProposeError::UpgradeNotFinished(_)) => return false,
+                Err(ProposeError::Rejected(why)) => {
+                    tracing::warn!(command = name, %why, "the centre says no");
+                    return true;
+                }
+                Err(error) => tracing::warn!(command = name, %error, "the centre could not be asked yet"),
             }
-            tracing::warn!(command = command.spec().name, %error, "the centre could not be asked yet");
             tokio::time::sleep(EVERY).await;
         }
     }
@@ -241,7 +248,7 @@ impl Maintenance {
                 .any(|(known, row)| known == id && !row.removed);
             let held = state.hosts(Newcomer::Coordinator(id)).unwrap_or_default();
             let missing = self.hosts.iter().filter(|name| !held.contains(name));
-            if is_registered && state.level() > 0 {
+            if is_registered {
                 missing
                     .take(HOST_NAMES_MAX.saturating_sub(held.len()))
                     .cloned()
@@ -282,7 +289,7 @@ impl Maintenance {
             return false;
         };
         if let Err(error) = self.cluster_key.unwrap(Secret::Ca, &wrapped) {
-            tracing::error!(%error, "the cluster key file is not this cluster's: joins, releases and scoring fail here");
+            tracing::error!(%error, "the cluster key file is not this cluster's: joins, releases and results fail here");
         }
         true
     }
@@ -292,10 +299,9 @@ impl Maintenance {
     async fn note_own(&self) {
         let (coordinator, url) = (self.centre.id(), self.own_url.clone());
         let is_heard = self.centre.read(|state| {
-            state.level() > 1
-                && state
-                    .coordinators()
-                    .any(|(id, row)| id == coordinator && !row.removed)
+            state
+                .coordinators()
+                .any(|(id, row)| id == coordinator && !row.removed)
         });
         if !is_heard || self.centre.leader().is_none() {
             return;

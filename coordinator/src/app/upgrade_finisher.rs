@@ -11,10 +11,12 @@ use std::{
 
 use anyhow::{Context, Result, anyhow, ensure};
 use cluster::{
+    clock::CentreClock,
     keys::{authority, backup_file, cluster_key::ClusterKey},
     raft::{Centre, UpgradeStep},
 };
-use daemon::CancellationToken;
+use daemon::{CancellationToken, Clock as _};
+use protocol::time::Instant;
 use state::{Command, LEVEL, State};
 use tokio::time::sleep;
 use upkeep::upgrade::BACKUP_BEFORE_FINISH;
@@ -30,6 +32,7 @@ const UP_TO_DATE_WITHIN: Duration = Duration::from_secs(5);
 pub(crate) struct UpgradeFinisher {
     pub(crate) centre: Centre,
     pub(crate) cluster_key: ClusterKey,
+    pub(crate) clock: CentreClock,
     pub(crate) data: PathBuf,
     pub(crate) stop: CancellationToken,
 }
@@ -56,12 +59,16 @@ impl UpgradeFinisher {
     }
 
     async fn is_due(&self) -> bool {
-        let is_unfinished = |state: &State| state.cluster().is_some() && state.level() < LEVEL;
+        let now = Instant(self.clock.wall_ms());
+        // Only the version before can hold a sitting by batch, so the way back must stay open for it.
+        let may_finish = |state: &State| {
+            state.cluster().is_some() && state.level() < LEVEL && state.open_sittings_by_batch(now).is_empty()
+        };
         let has_switched =
             |(_, step): &(_, UpgradeStep)| !matches!(step, UpgradeStep::Behind | UpgradeStep::OnTrial);
         self.centre.is_leader()
             && self.centre.is_up_to_date(UP_TO_DATE_WITHIN).await
-            && self.centre.read(is_unfinished)
+            && self.centre.read(may_finish)
             && self.centre.upgrade_steps().await.iter().all(has_switched)
     }
 

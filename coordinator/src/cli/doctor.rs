@@ -204,8 +204,7 @@ fn others(status: &HostStatus, identity: &Identity, settings: &CoordinatorSettin
     Ok(findings)
 }
 
-/// Turns the centre's alarms into findings, except the alarm about too few coordinators, which has its own finding. The
-/// text comes from `Status::alarms`, because a coordinator before 0.2.0 sends no `alarm_details`.
+/// Turns the centre's alarms into findings, except the alarm about too few coordinators, which has its own finding.
 fn alarms(centre: &Status) -> impl Iterator<Item = Finding> {
     let mut kinds = centre.alarm_details.iter().map(|alarm| &alarm.kind);
     let sentences = centre.alarms.iter();

@@ -11,7 +11,7 @@ use cluster::keys::{
 use daemon::{Clock, SystemClock, stdout};
 use link::{CertificateAuthority, Identity, PeerName, PrivateKey, Validity};
 use ops_api::{
-    access::officer_secret::token_hash,
+    access::token_secret::token_hash,
     context_file::{CONTEXT_FILE, ContextFile},
 };
 use protocol::{

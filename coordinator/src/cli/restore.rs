@@ -20,7 +20,7 @@ use cluster::{
 };
 use daemon::{Clock, SystemClock, stdout};
 use link::{Authorities, Limits, TrustAnchor};
-use ops_api::{access::officer_secret::token_hash, context_file::ContextFile};
+use ops_api::{access::token_secret::token_hash, context_file::ContextFile};
 use protocol::time::Instant;
 use upkeep::{Package, block_on, centre::Reachability};
 

@@ -25,6 +25,12 @@ impl Running for Run {
         Ok(local_client::status(self)?.restart_blockers)
     }
 
+    fn may_stay(&self) -> Result<()> {
+        let blockers = local_client::status(self)?.upgrade_blockers;
+        ensure!(blockers.is_empty(), "{}", blockers.join("; "));
+        Ok(())
+    }
+
     fn may_go_to(&self, program: &Path) -> Result<()> {
         let said = Command::new(program).arg("level").output()?.stdout;
         let knows = String::from_utf8_lossy(&said).trim().parse::<u16>();

@@ -57,6 +57,11 @@ pub trait Running {
     /// Returns the reasons not to switch to `version`, such as `0.9.0`, now. Fails if the service does not answer.
     fn restart_blockers(&self, version: &str) -> Result<Vec<RestartBlocker>>;
 
+    /// Fails if the service that has just started on trial finds that the version before must go on.
+    fn may_stay(&self) -> Result<()> {
+        Ok(())
+    }
+
     /// Fails if the program to switch to could not read the currently stored data.
     fn may_go_to(&self, _program: &Path) -> Result<()> {
         Ok(())
@@ -111,11 +116,18 @@ fn switch(package: Package, flags: &Flags, service: &dyn Running, marker: &Path)
         File::create(marker)?;
     }
     service.may_go_to(&versions.program(&wanted))?;
-    if let Err(error) = try_out(package, &versions.program(&wanted), service) {
+    let trial = try_out(package, &versions.program(&wanted), service)
+        .with_context(|| format!("{wanted} did not start, so {running} runs again"))
+        .and_then(|()| {
+            service
+                .may_stay()
+                .with_context(|| format!("{wanted} waits, and {running} runs again"))
+        });
+    if let Err(error) = trial {
         versions.leave(&wanted)?;
         end_trial(package)?;
         package.systemctl("restart")?;
-        return Err(error.context(format!("{wanted} did not start, so {running} runs again")));
+        return Err(error);
     }
     if flags.back {
         versions.leave(&running)?;

@@ -1,4 +1,4 @@
-//! The audit log. It is readable once the upgrade to 0.3.0 is finished.
+//! The audit log.
 
 use protocol::audit::AuditEntry;
 

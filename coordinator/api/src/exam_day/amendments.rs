@@ -78,7 +78,7 @@ pub enum Change {
         /// The total delay, at most 12 hours.
         seconds: u32,
     },
-    /// Makes every attempt longer, in addition to extra time from a hall or the roster.
+    /// Makes every attempt longer, in addition to extra time from a hall or a registration.
     MoreTime {
         /// The total added time, at most 12 hours.
         seconds: u32,

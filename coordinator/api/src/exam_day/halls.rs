@@ -176,11 +176,10 @@ pub struct HallSheet {
     pub day: String,
     /// A secret of twelve digits, such as `4729-1806-3355`.
     pub code: String,
-    /// Eight more secret digits, such as `5530-0917`. Typed after the code, they pass the limit on wrong codes. Empty
-    /// from a main server of 0.7.0.
+    /// Eight more secret digits, such as `5530-0917`. Typed after the code, they pass the limit on wrong codes.
     #[serde(default)]
     pub extra_digits: String,
-    /// The number of candidates who have a seat in this hall, by the roster or in an exam, including those who sit on
+    /// The number of candidates who have a seat in this hall, including those who sit on
     /// other days.
     pub candidates: usize,
     /// The URL of the hall page at each node that serves these candidates: the exam centre's own nodes, or else the

@@ -15,7 +15,7 @@ pub struct IncidentRow {
     pub what: String,
     /// Whether a person has seen it. Until then it is an alarm.
     pub seen: bool,
-    /// Its kind, data, place, time and severity. Coordinators before 0.2.0 leave it out.
+    /// Its kind, data, place, time and severity.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub details: Option<Alarm>,
 }

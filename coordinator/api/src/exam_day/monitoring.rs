@@ -92,4 +92,7 @@ pub struct HostStatus {
     #[serde(rename = "hindrances")]
     #[cfg_attr(test, schemars(with = "Vec<serde_json::Value>"))]
     pub restart_blockers: Vec<RestartBlocker>,
+    /// Why this version must not take over from the one before, in sentences.
+    #[serde(default)]
+    pub upgrade_blockers: Vec<String>,
 }

@@ -71,8 +71,6 @@ pub struct Overview {
     pub sittings: Vec<SittingRow>,
     /// The papers, in the same form as in the list of papers.
     pub papers: Vec<PaperRow>,
-    /// How many candidates each batch has. Empty for the role `district`.
-    pub batches: BTreeMap<String, usize>,
     /// The accounts of districts and engineers that have a phone number.
     pub contacts: Vec<Profile>,
     /// When each coordinator last made a backup and checked it, by its id.

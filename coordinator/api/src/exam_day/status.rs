@@ -26,7 +26,7 @@ pub struct Status {
     pub outstanding: Vec<crate::OutstandingSite>,
     /// One English sentence for each of `alarm_details`, in the same order, with the commands that help.
     pub alarms: Vec<String>,
-    /// What a person should look at. Absent if there is nothing, and from coordinators before 0.2.0.
+    /// What a person should look at. Absent if there is nothing.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub alarm_details: Vec<Alarm>,
 }
@@ -125,7 +125,7 @@ pub enum Wan {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct DistrictStatus {
-    /// The number by which rosters and sittings refer to it.
+    /// The number by which lists and sittings refer to it.
     pub id: u16,
     /// The district's name, which is unique in the cluster.
     pub name: String,

@@ -13,7 +13,7 @@ operations! {
     Post "/api/v1/districts", Recover,
     AddDistrict {} with DistrictName => DistrictRow;
 
-    /// Renames a district. Rosters and requests may still use its former names, so no other district can take them.
+    /// Renames a district. Lists and requests may still use its former names, so no other district can take them.
     Post "/api/v1/districts/{district}/rename", Manage,
     RenameDistrict {
         /// The district's name or number.
@@ -49,7 +49,7 @@ pub struct DistrictRow {
     pub id: u16,
     /// The district's name, which is unique, ignoring case.
     pub name: String,
-    /// The district's earlier names, the oldest first. Rosters may use these too.
+    /// The district's earlier names, the oldest first. Lists may use these too.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub former_names: Vec<String>,
     /// How many candidates the roster and all exams have here, each counted once.

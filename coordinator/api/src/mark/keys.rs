@@ -25,14 +25,10 @@ pub struct KeyCorrected {
     /// The lines that were accepted but look like mistakes.
     #[serde(default)]
     pub warnings: Vec<InputError>,
-    /// The paper's sittings whose scores were computed under an earlier key.
-    #[serde(default)]
-    pub score_again: Vec<ScoreAgain>,
-    /// The name of the exam that uses the paper. Its results reflect the new key without being scored again.
+    /// The name of the exam that uses the paper. Its results reflect the new key at once.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exam: Option<String>,
-    /// The codes of the mediums (question languages) that now have key corrections of their own. If there are any,
-    /// `score_again` is empty.
+    /// The codes of the mediums (question languages) that now have key corrections of their own.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub mediums: Vec<String>,
     /// Whether the paper is a test's, so that the correction holds in all tests of its examiner.
@@ -42,16 +38,6 @@ pub struct KeyCorrected {
     /// correction would do.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub waits: Option<Decided>,
-}
-
-/// A sitting that must be scored again for a corrected key to count.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-pub struct ScoreAgain {
-    /// The sitting's number.
-    pub sitting: SittingId,
-    /// Whether the sitting's scores count late answers, in which case the new scores should too.
-    pub count_late: bool,
 }
 
 /// What a correction would do; nothing was changed.
@@ -136,8 +122,7 @@ pub struct MarksChange {
     pub from: Option<String>,
     /// The new total, as decimal text.
     pub to: String,
-    /// In English: after a scoring, the cause of the change; in an exam's key preview, further effects, such as a new
-    /// status.
+    /// Further effects in English, such as a new status.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub why: String,
 }

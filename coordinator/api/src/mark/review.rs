@@ -1,10 +1,22 @@
-//! Answers that wait for a person's decision, and corrections of names in results, as JSON.
+//! Answers that wait for a person's decision.
 
 use protocol::{
     ids::{CandidateId, ItemNo, SittingId},
     response::Response,
 };
 use serde::{Deserialize, Serialize};
+
+use crate::operation::operations;
+
+operations! {
+    /// Lists the answers under review. Their questions are shown once the paper is released.
+    Get "/api/v1/sittings/{sitting}/review", Results [Shows("answers under review")],
+    ListReviews { sitting: SittingId } => Vec<ReviewRow>;
+
+    /// Decides an answer under review.
+    Post "/api/v1/sittings/{sitting}/review", Scoring,
+    DecideReview { sitting: SittingId } with Decide => ReviewRow;
+}
 
 /// An item of one attempt that no rule can score.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -79,81 +91,4 @@ pub struct Decide {
     pub marks: Option<String>,
     /// The reason, which is stored with the decision.
     pub reason: String,
-}
-
-/// Corrects names in the results of one sitting; at most 500 at once.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-#[serde(deny_unknown_fields)]
-pub struct CorrectNames {
-    /// The corrections. Candidates who have no attempt in the sitting are skipped.
-    pub candidates: Vec<NameCorrection>,
-}
-
-/// One candidate's correct name and roll number. An omitted field keeps its value.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-#[serde(deny_unknown_fields)]
-pub struct NameCorrection {
-    /// The number on the admit card.
-    pub candidate: CandidateId,
-    /// The name as it is to be shown.
-    #[serde(default)]
-    pub name: Option<String>,
-    /// The roll number as it is to be shown.
-    #[serde(default)]
-    pub roll: Option<String>,
-    /// The expected name and roll number. If they are given, the result is corrected only if it still shows them. That
-    /// keeps a roster import from renaming somebody who had the same candidate number earlier.
-    #[serde(default)]
-    pub was: Option<ShownName>,
-}
-
-/// A name and roll number as results show them.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-pub struct ShownName {
-    /// The name as it is shown.
-    pub name: String,
-    /// The roll number; may be empty.
-    pub roll: String,
-}
-
-/// The requested change of name or roll number for one result.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-pub struct NameChange {
-    /// The number on the admit card.
-    pub candidate: CandidateId,
-    /// What the result showed.
-    pub from: ShownName,
-    /// The requested name and roll number.
-    pub to: ShownName,
-}
-
-/// What a correction of names did.
-#[derive(Debug, Clone, Default, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-pub struct NamesCorrected {
-    /// Results that show another name or roll number now.
-    pub corrected: Vec<NameChange>,
-    /// The results that were not changed, because they do not show the name and roll number in `was`.
-    pub skipped: Vec<NameChange>,
-    /// The number of results that were already correct.
-    pub unchanged: u64,
-    /// The number of listed candidates who have no attempt in the sitting.
-    pub absent: u64,
-}
-
-/// A past sitting that is affected because a roster import changes its candidates' names or roll numbers.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-pub struct PastSitting {
-    /// The sitting, which has closed or was scored.
-    pub sitting: SittingId,
-    /// The number of renamed candidates in the sitting.
-    pub candidates: u64,
-    /// Whether the sitting's results keep the former names. It is false until the upgrade to a version with this
-    /// feature is finished.
-    pub keeps_names: bool,
 }

@@ -1,4 +1,4 @@
-//! Finding a candidate, reading their exams, and removing them. To correct a candidate, import a roster with one entry.
+//! Finding a candidate, reading their exams, and removing them.
 
 use protocol::{
     choices::Electives,
@@ -22,7 +22,7 @@ operations! {
     /// matches.
     Get "/api/v1/candidates/search", Candidates [Shows("search for candidates")],
     FindCandidates {
-        /// The search text, of at most 100 characters. A name may be in another script than the roster's.
+        /// The search text, of at most 100 characters. A name may be in another script than the registration's.
         text: String,
     } => CandidatesFound;
 
@@ -34,7 +34,7 @@ operations! {
         sitting: Option<SittingId>,
     } => CandidateRecord;
 
-    /// Removes a candidate from the roster, and from their exams that are not over. If they are in neither, they are
+    /// Removes a candidate from their exams that are not over. If they have none, they are
     /// removed from their newest exam. An attempt that they have begun goes on and is scored, and their results stay.
     Post "/api/v1/candidates/{candidate}/remove", Manage [Quotes],
     RemoveCandidate {
@@ -68,7 +68,7 @@ pub struct CandidatesFound {
 pub struct CandidateRow {
     /// The number on the admit card.
     pub number: CandidateId,
-    /// The name in the current roster. Results of past sittings may show another name.
+    /// The current name. Results of past sittings may show another name.
     pub name: String,
     /// The roll number; may be empty.
     pub roll: String,
@@ -77,9 +77,9 @@ pub struct CandidateRow {
     pub has_slip: bool,
     /// The name of the candidate's district.
     pub district: String,
-    /// The candidate's batch; empty for none.
+    /// The candidate's batch in a roster of version 0.8.0 or earlier; otherwise empty.
     pub batch: String,
-    /// Who removed the candidate, when and why. Null while they are on the roster.
+    /// Who removed the candidate, when and why. Null unless they are removed.
     pub removed: Option<Removal>,
 }
 
@@ -111,9 +111,9 @@ pub struct CandidateRecord {
     pub seat: String,
     /// The district that the candidate moves to once their current attempt is over.
     pub moves_to: Option<String>,
-    /// Whether the candidate is or was in the roster, which lists the candidates of sittings outside any exam ("by
-    /// batch"). If not, the details in this record come from their newest registration.
-    #[serde(default = "yes")]
+    /// Whether the details in this record come from a roster of version 0.8.0 or earlier. They do only if the candidate
+    /// has no registration.
+    #[serde(default)]
     pub in_roster: bool,
     /// Their registrations in exams, the oldest first.
     #[serde(default)]
@@ -123,10 +123,6 @@ pub struct CandidateRecord {
     /// The candidate's entries in the debarment list. Empty for an account that is limited to some districts.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub debarments: Vec<super::debarments::DebarmentRow>,
-}
-
-fn yes() -> bool {
-    true
 }
 
 /// One candidate in one sitting.
@@ -151,7 +147,7 @@ pub struct CandidateExam {
     pub status: ExamStatus,
     /// The attempt's deadline, including all added time. Null unless the candidate began.
     pub deadline: Option<i64>,
-    /// Time added by the board, in the hall, or by the roster after the start. It excludes time that only restores the
+    /// Time added by the board, in the hall, or by a changed registration after the start. It excludes time that only restores the
     /// normal duration in a delayed sitting.
     pub more_time_ms: u64,
     /// The number of questions that were answered in time.

@@ -41,15 +41,14 @@ operations! {
 pub struct CardSelection {
     /// The exams' names. Somebody who is in several gets one card.
     pub exams: Vec<String>,
-    /// Instead of `exams`: a single sitting, which may be a sitting by batch or belong to an exam.
+    /// Instead of `exams`: a single sitting of an exam, such as a resit.
     pub sitting: Option<SittingId>,
     /// Selects only the candidates who sit in this district, given by name or number.
     pub district: Option<String>,
     /// Selects only the candidates who sit in venues of this name. An empty name selects the candidates without a
     /// venue.
     pub venue: Option<String>,
-    /// Selects only the candidates whose card is outdated or was never made. It is not available for a sitting by
-    /// batch.
+    /// Selects only the candidates whose card is outdated or was never made.
     pub outdated: bool,
 }
 
@@ -89,7 +88,8 @@ pub struct VenueCards {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CardsWanted {
-    /// The `sitting` of the selection from which the plan was made.
+    /// The `sitting` of the selection from which the plan was made. It changes no card, because a card lists all of
+    /// a person's coming sittings.
     pub sitting: Option<SittingId>,
     /// The people whose cards are wanted. The reply has one row for each, in this order.
     pub people: Vec<CardCodes>,

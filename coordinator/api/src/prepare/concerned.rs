@@ -1,14 +1,14 @@
-//! The effect of a roster or registration change on a candidate whose sitting is open.
+//! The effect of a changed registration on a candidate whose sitting is open.
 
 use serde::{Deserialize, Serialize};
 
-/// A candidate whose roster entry or registration changes while their sitting is open.
+/// A candidate whose registration changes while their sitting is open.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Concerned {
     /// The number on the admit card.
     pub candidate: u32,
-    /// The name as the roster has it.
+    /// The name in the registration.
     pub name: String,
     /// The sitting that is open for them.
     pub sitting: u32,
@@ -18,14 +18,14 @@ pub struct Concerned {
     pub what: String,
 }
 
-/// The effect of a roster or registration change on the candidate's open sitting.
+/// The effect of a changed registration on the candidate's open sitting.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum OnExam {
     /// The change of district waits until the attempt is over.
     MovesLater,
-    /// The attempt goes on as it began, though the batch or the electives differ now.
+    /// The attempt goes on as it began, though the sitting or the electives differ now.
     GoesOn,
     /// The attempt gets more time.
     MoreTime,

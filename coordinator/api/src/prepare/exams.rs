@@ -57,7 +57,7 @@ operations! {
         exam: String,
         /// The district's name or number. The default is all districts that the caller may see.
         district: Option<String>,
-        /// Returns the files for the screen readers NVDA and JAWS instead. Nodes from 0.6.0 on accept them from
+        /// Returns the files for the screen readers NVDA and JAWS instead. Nodes accept them from
         /// candidates with the need `reader`.
         screen_reader: bool,
     } => Vec<SebFile>;
@@ -111,7 +111,7 @@ pub struct SebFile {
     pub url: String,
     /// The password that quits Safe Exam Browser before the receipt is shown. It is for staff only.
     pub quit_password: String,
-    /// Whether it is the file for screen readers. Coordinators before 0.6.0 have none.
+    /// Whether it is the file for screen readers.
     #[serde(default)]
     pub screen_reader: bool,
     /// The name under which to save the file.

@@ -3,8 +3,8 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    AddOfficer, Decided, Document, InputError, KeyCorrected, KeyPreview, OfficerRow, ScheduleRequest, Upload,
-    WithdrawRequest, operation::operations,
+    Decided, Document, InputError, KeyCorrected, KeyPreview, ScheduleRequest, Upload, WithdrawRequest,
+    operation::operations,
 };
 
 operations! {
@@ -72,9 +72,9 @@ operations! {
     } with Upload => PaperCompared;
 
     /// Corrects the answer key. The body is CSV with the rows that change. An exam's unpublished result follows at
-    /// once, and the scores of a sitting by batch at its next scoring. Refused if nothing changes, or if another
-    /// correction came first. Where two officers decide, a second must approve it, unless the operators' token corrects
-    /// a paper outside any exam. In a test, it holds for all tests of the same examiner that have the question.
+    /// once. Refused if nothing changes, or if another
+    /// correction came first. Where two officers decide, a second must approve it.
+    /// In a test, it holds for all tests of the same examiner that have the question.
     Post "/api/v1/papers/{paper}/key", Manage,
     CorrectKey {
         paper: String,
@@ -110,21 +110,6 @@ operations! {
     /// Withdraws a paper. Nobody can begin it any more.
     Post "/api/v1/papers/{paper}/withdraw", Officers,
     WithdrawPaper { paper: String } with WithdrawRequest => Decided;
-
-    /// Lists the officers, without tokens.
-    Get "/api/v1/officers", Monitor,
-    ListOfficers {} => Vec<OfficerRow>;
-
-    /// Adds an officer.
-    Post "/api/v1/officers", Officers,
-    AppointOfficer {} with AddOfficer => (Decided, OfficerRow);
-
-    /// Removes an officer.
-    Post "/api/v1/officers/{officer}/remove", Officers,
-    RemoveOfficer {
-        /// The officer's name, as in the list of officers.
-        officer: String,
-    } => Decided;
 }
 
 /// One sealed version of a paper.

@@ -43,10 +43,7 @@ operations! {
     /// Lists the board's mappings from words in imported lists to known values, such as a spelling of a district's
     /// name.
     Get "/api/v1/meanings", Records,
-    ListMeanings {
-        /// Also lists the topics beyond districts, mediums, exams and electives, which clients of version 0.5.0 cannot read.
-        all: bool,
-    } => Vec<Meaning>;
+    ListMeanings {} => Vec<Meaning>;
 
     /// Stores up to 500 mappings from words in imported lists to known values. Each replaces any earlier mapping of the
     /// same word.
@@ -253,7 +250,7 @@ impl std::fmt::Debug for Correction {
     }
 }
 
-/// Why a candidate was removed from an exam or from the roster.
+/// Why a candidate was removed from an exam.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Removal {

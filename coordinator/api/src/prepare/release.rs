@@ -1,4 +1,4 @@
-//! The JSON bodies for releasing and withdrawing papers, for key shares and for officers.
+//! The JSON bodies for releasing and withdrawing papers, and for key shares.
 
 use serde::{Deserialize, Serialize};
 
@@ -17,8 +17,7 @@ pub struct Decided {
     pub done: bool,
     /// The officer who gave the first approval. Null unless the act is waiting.
     pub first: Option<String>,
-    /// The id of the pending request, with which a second officer approves it. Absent unless the act is waiting, and
-    /// until the upgrade to 0.2.0 is finished.
+    /// The id of the pending request, with which a second officer approves it. Absent unless the act is waiting.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub request: Option<String>,
     /// The outcome in each other exam that the request included.
@@ -57,44 +56,5 @@ pub struct ShareRow {
 impl std::fmt::Debug for ShareRow {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "ShareRow({}, words not shown)", self.number)
-    }
-}
-
-/// An officer to be added.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-#[serde(deny_unknown_fields)]
-pub struct AddOfficer {
-    /// The officer's name. It must differ from other officers' names by more than letter case and spaces.
-    pub name: String,
-    /// The BLAKE3 hash of a secret that the officer generated, as `parikshactl officer secret` prints it. If it is
-    /// omitted, the centre generates a secret and returns it to the caller. That is possible only for the first two
-    /// officers.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub secret_hash: Option<String>,
-}
-
-/// A person who may approve releases, or once could.
-#[derive(Clone, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-pub struct OfficerRow {
-    /// The name that appears in approvals and in the audit log.
-    pub name: String,
-    /// When they were added.
-    pub since: i64,
-    /// Whether they were removed.
-    pub removed: bool,
-    /// The officer's token. It is present only in the response to the request that created it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub token: Option<String>,
-    /// The first 20 digits of the hash of the officer's secret, by which people recognise the secret. Empty if the
-    /// officer has no such secret.
-    #[serde(default)]
-    pub fingerprint: String,
-}
-
-impl std::fmt::Debug for OfficerRow {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "OfficerRow({}, token not shown)", self.name)
     }
 }

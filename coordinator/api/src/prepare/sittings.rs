@@ -18,7 +18,7 @@ operations! {
     Post "/api/v1/sittings", Manage,
     PlanSitting {} with CreateSitting => PlannedSitting;
 
-    /// Returns the warnings that a plan would get. Changes nothing. An exam's sitting is refused here too if its times
+    /// Returns the warnings that a plan would get. Changes nothing. It is refused here too if its times
     /// or seats clash.
     Post "/api/v1/sittings/preview", Manage,
     PreviewSitting {} with CreateSitting => Vec<PlanWarning>;
@@ -28,11 +28,6 @@ operations! {
     /// cannot be replanned.
     Post "/api/v1/sittings/{sitting}/replan", Manage,
     ReplanSitting { sitting: SittingId } with Replan => PlannedSitting;
-
-    /// Finds seats that the roster gives to two candidates at once, in coming sittings by batch (those outside any
-    /// exam).
-    Get "/api/v1/sittings/shared-seats", Records,
-    FindSharedSeats {} => Vec<PlanWarning>;
 
     /// Lists sittings and changes that nodes have and the centre has lost.
     Get "/api/v1/sittings/lost", Monitor,
@@ -70,7 +65,7 @@ pub struct CreateSitting {
     pub duration_ms: u32,
     /// District names or numbers, or the one word `all`.
     pub districts: Vec<String>,
-    /// The batch that the sitting is restricted to; empty for everybody.
+    /// Must be empty: an exam's registrations say who sits.
     #[serde(default)]
     pub batch: String,
     /// The newest version of the node's program that may serve the sitting; empty for any.
@@ -80,7 +75,7 @@ pub struct CreateSitting {
     /// number.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reserve: Option<String>,
-    /// The name of the exam whose candidates sit it. If this is given, `batch` must be empty.
+    /// The name of the exam whose candidates sit it. It is required.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exam: Option<String>,
 }
@@ -116,7 +111,7 @@ pub struct SittingRow {
     /// The title that candidates see.
     pub title: String,
     /// A unique name for display: the exam's title followed by the sitting's, and the sitting's number if that is still
-    /// ambiguous. Centres before 0.5.0 leave it empty.
+    /// ambiguous.
     #[serde(default)]
     pub label: String,
     /// The name of the exam whose candidates sit it.
@@ -132,7 +127,7 @@ pub struct SittingRow {
     pub duration_ms: u32,
     /// The names of the districts that sit it.
     pub districts: Vec<String>,
-    /// The batch; empty for all, and in an exam.
+    /// Empty, except in a sitting by batch of version 0.8.0 or earlier.
     pub batch: String,
     /// How many candidates may sit it.
     #[serde(default)]
@@ -289,7 +284,7 @@ pub enum PlanWarning {
     PaperKnown,
     /// The paper has no section for an elective that these candidates chose.
     UnknownElective {
-        /// The elective's name, as the candidates' registrations or the roster have it.
+        /// The elective's name, as the candidates' registrations have it.
         elective: String,
         /// The sitting's candidates who chose it.
         candidates: NamedCandidates,
@@ -308,22 +303,6 @@ pub enum PlanWarning {
         /// The language's code.
         medium: String,
         /// The sitting's candidates who chose it.
-        candidates: NamedCandidates,
-    },
-    /// With their extra time, these candidates may still be writing in one of their sittings when the next opens.
-    ExtraTimeOverlaps {
-        /// The other sitting's `label`.
-        other: String,
-        /// The candidates who sit both sittings.
-        candidates: NamedCandidates,
-    },
-    /// The roster gives these candidates a seat that somebody else has at the same time.
-    SharedSeats {
-        /// How many seats have two people or more.
-        seats: usize,
-        /// A description of one of the shared seats.
-        example: String,
-        /// All candidates who have one of the shared seats.
         candidates: NamedCandidates,
     },
     /// The exam now has several sittings in some candidates' districts, so these candidates have no sitting until one

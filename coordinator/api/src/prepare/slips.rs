@@ -27,7 +27,7 @@ operations! {
     RegisterAgain { exam: String } with EarlierPeople => ();
 
     /// Gives a candidate whose first exam used slips a new access code, which their slips show from then on. For
-    /// anybody else, and until an upgrade from 0.6.0 is finished, it changes nothing and returns null.
+    /// anybody else, it changes nothing and returns null.
     Post "/api/v1/candidates/{candidate}/slip", Manage,
     RenewSlip { candidate: CandidateId } => Option<Secret>;
 }

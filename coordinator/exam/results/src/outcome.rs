@@ -8,7 +8,7 @@ use std::{
 };
 
 use exams::{Hold, fold};
-use papers::normalise::Percentile;
+use papers::percentile::Percentile;
 use protocol::ids::SittingId;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

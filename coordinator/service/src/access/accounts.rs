@@ -10,11 +10,11 @@ use ops_api::{
             InvitationPart, ListAccounts, ListTokens, RemoveAccount, RemoveToken, ResetAccount, Secret,
             SetStrict,
         },
-        officer_secret::{self, token_hash},
+        token_secret::token_hash,
     },
 };
-use protocol::{role::Role, time::Instant};
-use state::{AccessChange, Account, Act, Profile, Rejection, State, examiners::TESTS_LEVEL};
+use protocol::{hash::Hash, role::Role, time::Instant};
+use state::{AccessChange, Account, Act, Profile, Rejection, State};
 
 use crate::{
     Caller, Handler, Remedy, Service, ServiceError, access::approvals, caller::OPS, machines::districts,
@@ -39,7 +39,6 @@ impl Handler for GetCaller {
 
 impl Handler for ListAccounts {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
-        service.require_upgrade()?;
         Ok(service.centre.read(|state| {
             let row = |one: &Account| AccountRow {
                 profile: api::Profile {
@@ -169,8 +168,8 @@ impl Handler for ListTokens {
 impl Handler for AddToken {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let profile = stored(&service, self.body.profile)?;
-        let secret_hash =
-            officer_secret::parse_hash(&self.body.secret_hash).filter(|hash| *hash != token_hash(""));
+        let secret_hash = self.body.secret_hash.trim().parse::<Hash>().ok();
+        let secret_hash = secret_hash.filter(|hash| *hash != token_hash(""));
         let secret_hash = secret_hash.ok_or_else(|| {
             ServiceError::bad_request("secret_hash must be the BLAKE3 of a secret, in 64 hexadecimal digits")
         })?;
@@ -195,7 +194,6 @@ pub(crate) fn invitation_expires(account: &Account) -> Option<Instant> {
 }
 
 pub(crate) fn find(service: &Service, name: &str) -> Result<Account, ServiceError> {
-    service.require_upgrade()?;
     Ok(service.centre.read(|state| state.account(name).cloned())?)
 }
 
@@ -216,7 +214,7 @@ pub(crate) fn shown(state: &State, profile: &Profile) -> api::Profile {
 }
 
 pub(crate) fn stored(service: &Service, profile: api::Profile) -> Result<Profile, ServiceError> {
-    check_examiner(service, &profile)?;
+    check_examiner(&profile)?;
     let districts = districts::find_all(service, &profile.districts)?;
     let profile = Profile {
         name: profile.name.trim().into(),
@@ -234,10 +232,9 @@ pub(crate) fn stored(service: &Service, profile: api::Profile) -> Result<Profile
 }
 
 /// The state takes any account without a role for an examiner's, so a role that was merely forgotten is refused here.
-fn check_examiner(service: &Service, profile: &api::Profile) -> Result<(), ServiceError> {
+fn check_examiner(profile: &api::Profile) -> Result<(), ServiceError> {
     let why = match (profile.examiner, profile.roles.is_empty()) {
-        (true, true) => return service.require_level(TESTS_LEVEL, "an examiner's account"),
-        (false, false) => return Ok(()),
+        (true, true) | (false, false) => return Ok(()),
         (true, false) => "an examiner cannot have a role; add a second account for that".to_owned(),
         (false, true) => format!("give at least one role: {}", Role::list(&Role::ALL)),
     };

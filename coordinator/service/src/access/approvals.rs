@@ -86,7 +86,7 @@ fn check_approver(service: &Service, caller: &Caller, act: &Act) -> Result<(), S
         .read(|state| (state.approves_alone(), state.removes_lone_officer(act)));
     let locks_out = matches!(
         act,
-        Act::Access(AccessChange::ResetAccount(name) | AccessChange::RemoveAccount(name)) | Act::DismissOfficer { name }
+        Act::Access(AccessChange::ResetAccount(name) | AccessChange::RemoveAccount(name))
             if caller.officer() == Some(name.as_str())
     );
     let why = match caller {
@@ -144,7 +144,7 @@ async fn propose(
     };
     let (done, now) = (first.is_none(), service.now());
     tracing::info!(by = caller.audit_name(), what, done, "a decision was recorded");
-    if done && service.centre.read(state::State::has_accounts) {
+    if done {
         // An act that one person approves alone is never pending, so the wait below would return before the act is
         // applied here.
         service.centre.is_up_to_date(APPLIED_WITHIN).await;
@@ -153,7 +153,7 @@ async fn propose(
     // decision is already committed.
     let applied = service.wait_until_applied(|state| {
         let pending = state.pending_requests(now).find(|row| row.act == *act);
-        (pending.is_none() == done).then(|| pending.filter(|_| state.approves_by_id()).map(ApprovalRow::id))
+        (pending.is_none() == done).then(|| pending.map(ApprovalRow::id))
     });
     let facts = service
         .centre

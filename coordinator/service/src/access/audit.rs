@@ -6,7 +6,6 @@ use ops_api::{
     download::NDJSON,
 };
 use protocol::{audit::AuditEntry, ids::CandidateId};
-use state::State;
 
 use crate::{APPLIED_WITHIN, Caller, Handler, Service, ServiceError, blocking};
 
@@ -59,9 +58,6 @@ pub(crate) async fn about_candidate(
     service: &Service,
     id: CandidateId,
 ) -> Result<Vec<AuditEntry>, ServiceError> {
-    if !service.centre.read(State::has_accounts) {
-        return Ok(Vec::new());
-    }
     let (all, words) = (
         pages(service.clone(), length(service).await?),
         format!("candidate {id}"),
@@ -76,7 +72,6 @@ pub(crate) async fn about_candidate(
 /// Returns the number of the last audit entry. Fails unless this coordinator is up to date, because a lagging one would
 /// seem to have lost entries.
 async fn length(service: &Service) -> Result<u64, ServiceError> {
-    service.require_upgrade()?;
     if !service.centre.is_up_to_date(APPLIED_WITHIN).await {
         return Err(ServiceError::unavailable(
             "this machine of the main server cannot tell whether it has the whole audit log; try again",

@@ -19,7 +19,7 @@ use std::{net::IpAddr, time::Duration};
 
 use cluster::keys::account_secrets::{self, SESSION_PREFIX};
 use link::Identity;
-use ops_api::{Parameters, Permission, Spec, access::officer_secret::token_hash};
+use ops_api::{Parameters, Permission, Spec, access::token_secret::token_hash};
 use protocol::{hash::Hash, role::Role};
 use state::{Profile, State};
 
@@ -43,8 +43,6 @@ const LISTS_CURRENT_WITHIN: Duration = Duration::from_secs(2);
 pub struct Credentials<'a> {
     /// A session, a named token, the operators' token, or [`host_token`].
     pub token: Option<&'a str>,
-    /// An officer's secret, sent beside the operators' token.
-    pub officer_token: Option<&'a str>,
     /// The request's source address, used to rate-limit failed tries.
     pub address: IpAddr,
 }
@@ -161,12 +159,7 @@ impl Service {
                 .ok_or_else(|| denied(&anonymous, permission))?,
         };
         self.require_membership()?;
-        match credentials.officer_token {
-            Some(token) if permission == Permission::Officers && caller == Caller::Operator => {
-                self.officer_with(token)
-            }
-            _ => Ok(caller),
-        }
+        Ok(caller)
     }
 
     /// Fails if this coordinator was removed from the centre, because its copy of the accounts may be long out of date.
@@ -209,22 +202,12 @@ impl Service {
         })
     }
 
-    pub(crate) fn officer_with(&self, token: &str) -> Result<Caller, ServiceError> {
-        // Compare against every officer's hash, so that the timing reveals nothing.
-        let name = self.centre.read(|state| {
-            let active = state.officers().filter(|row| !row.is_removed);
-            active.fold(None, |found, row| {
-                is_token(token, &row.token_hash)
-                    .then(|| row.name.clone())
-                    .or(found)
-            })
-        });
-        name.map(Caller::Officer).ok_or_else(|| {
-            ServiceError::new(
-                ErrorKind::OfficerTokenInvalid,
-                "this is not an active officer's token",
-            )
-            .remedy(Remedy::ListOfficers)
+    /// Returns whether `typed` is the secret that an earlier version gave the officer with this name. The secret only
+    /// activates the officer's account.
+    fn is_officers_secret(&self, name: &str, typed: &str) -> bool {
+        self.centre.read(|state| {
+            let mut officers = state.officers();
+            officers.any(|row| !row.is_removed && row.name == name && is_token(typed, &row.token_hash))
         })
     }
 }

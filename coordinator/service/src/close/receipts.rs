@@ -11,7 +11,10 @@ use protocol::{
 };
 
 use self::later::LaterAnswers;
-use crate::{Caller, Handler, Service, ServiceError, blocking, query::policy_name, verdicts};
+use crate::{
+    Caller, Handler, Service, ServiceError, blocking, mark::stored_scores::warnings, query::policy_name,
+    verdicts,
+};
 
 impl Handler for CheckReceipt {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
@@ -42,7 +45,7 @@ impl Handler for CheckReceipt {
                 .await
                 .is_ok()
             {
-                answer.warnings = service.score_warnings(set).await?;
+                answer.warnings = warnings::of_set(&service, set).await?;
             } else {
                 answer.total = None;
             }

@@ -102,7 +102,6 @@ fn change(
     id: SittingId,
     request: ChangeRequest,
 ) -> Result<(SittingChange, BTreeSet<Site>), ServiceError> {
-    service.require_upgrade()?;
     check_for_examiner(service, caller, &request)?;
     let sitting = service
         .centre
@@ -209,7 +208,6 @@ fn default_districts(service: &Service, sitting: &Sitting) -> Result<BTreeSet<Di
 }
 
 async fn resit(service: &Service, id: SittingId, request: ResitRequest) -> Result<NewResit, ServiceError> {
-    service.require_upgrade()?;
     let original = service.centre.read(|state| state.original_of(id).cloned())?;
     let candidates = resitters::of(service, &original, &request).await?;
     Ok(NewResit {

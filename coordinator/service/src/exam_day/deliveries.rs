@@ -25,7 +25,7 @@ use state::{
 };
 
 use crate::{
-    Caller, Handler, Remedy, Service, ServiceError,
+    Caller, Handler, Service, ServiceError,
     access::approvals,
     machines::{districts, heartbeats},
     prepare::venues::names,
@@ -68,10 +68,6 @@ fn named_site(
     sitting: SittingId,
     new: &NewWriteOff,
 ) -> Result<(SittingId, Site), ServiceError> {
-    if !service.centre.read(State::tracks_deliveries) {
-        let why = "this is possible once the upgrade of the main server is finished";
-        return Err(ServiceError::conflict(why).remedy(Remedy::FinishUpgrade));
-    }
     let original = service.centre.read(|state| state.original_of(sitting).cloned())?;
     let site = match (&new.venue, &new.district) {
         (None, Some(district)) => Some(districts::find(service, district)?.into()),

@@ -67,6 +67,7 @@ impl Handler for GetHostStatus {
             backup: service.centre.storage_report().backup,
             centre,
             restart_blockers,
+            upgrade_blockers: super::upgrade::open_by_batch(&service),
         })
     }
 }

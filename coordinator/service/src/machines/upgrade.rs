@@ -11,7 +11,8 @@ use ops_api::{
     exam_day::overview::GetVersions,
     machines::members::{FinishUpgrade, GetUpgrade},
 };
-use protocol::ids::CoordinatorId;
+use protocol::{ids::CoordinatorId, sitting::Sitting};
+use state::State;
 
 use crate::{Caller, Handler, Service, ServiceError, exam_day::status::alarms, machines::heartbeats};
 
@@ -45,8 +46,11 @@ impl Handler for FinishUpgrade {
             let steps = service.centre.upgrade_steps().await;
             let needs_a_person =
                 |(_, step): &(_, _)| matches!(step, UpgradeStep::Behind | UpgradeStep::BackupFailed(_));
-            if steps.iter().any(needs_a_person) || tokio::time::Instant::now() >= deadline {
-                let why = waits_for(&steps).join("; ");
+            if steps.iter().any(needs_a_person)
+                || !open_by_batch(&service).is_empty()
+                || tokio::time::Instant::now() >= deadline
+            {
+                let why = waits_for(&service, &steps).join("; ");
                 return Err(ServiceError::conflict(format!(
                     "the upgrade is not finished: {why}"
                 )));
@@ -57,8 +61,27 @@ impl Handler for FinishUpgrade {
     }
 }
 
+/// Describes each sitting by batch that is not over. This version cannot hold one, so the upgrade waits for them.
+pub(super) fn open_by_batch(service: &Service) -> Vec<String> {
+    let describe = |one: &Sitting| {
+        format!(
+            "sitting {} ({}) is planned by batch and is not over, and this version cannot hold it. Hold it with the \
+             version before, or cancel it and plan it in an exam",
+            one.id, one.title
+        )
+    };
+    let all = |state: &State| {
+        state
+            .open_sittings_by_batch(service.now())
+            .into_iter()
+            .map(describe)
+            .collect()
+    };
+    service.centre.read(all)
+}
+
 /// Says what an unfinished upgrade waits for.
-fn waits_for(steps: &[(CoordinatorId, UpgradeStep)]) -> Vec<String> {
+fn waits_for(service: &Service, steps: &[(CoordinatorId, UpgradeStep)]) -> Vec<String> {
     let reason = |(id, step): &(CoordinatorId, UpgradeStep)| match step {
         UpgradeStep::Switched => None,
         UpgradeStep::Behind => Some(format!(
@@ -73,6 +96,7 @@ fn waits_for(steps: &[(CoordinatorId, UpgradeStep)]) -> Vec<String> {
         )),
     };
     let mut reasons: Vec<String> = steps.iter().filter_map(reason).collect();
+    reasons.extend(open_by_batch(service));
     if reasons.is_empty() {
         reasons.push("all machines have switched, and their leader is about to finish it".to_owned());
     }
@@ -110,7 +134,11 @@ async fn upgrade(service: &Service) -> UpgradeState {
     let finished = alarms::is_upgrade_finished(service);
     UpgradeState {
         finished,
-        waits_for: if finished { Vec::new() } else { waits_for(&steps) },
+        waits_for: if finished {
+            Vec::new()
+        } else {
+            waits_for(service, &steps)
+        },
         coordinators: join_all(steps.into_iter().map(row)).await,
         nodes,
     }

@@ -43,13 +43,6 @@ impl Handler for InviteVenueNodes {
         let (asked, now) = (self.body, service.now());
         check_names(&asked)?;
         let district = districts::find(&service, &asked.district)?;
-        if !service.centre.read(State::has_exams) {
-            return Err(state::Rejection::NotPossible(
-                "exam centres can have their own exam servers once the main server's upgrade is finished"
-                    .into(),
-            )
-            .into());
-        }
         service
             .wait_until_applied(|state| state.has_site_keys().then_some(()))
             .await?;

@@ -11,19 +11,18 @@ use import::{
     mapping::ColumnMapping,
 };
 use ops_api::{
-    InputError, KeyCorrected, KeyPreview, ScoreAgain,
+    InputError, KeyCorrected, KeyPreview,
     prepare::papers::{CorrectKey, PreviewKey},
 };
 use papers::KeySet;
 use protocol::{
     hash::Hash,
     ids::{KeyVersion, PaperRef},
-    merge::LatePolicy,
     outline::Outline,
     paper::Paper,
 };
 use state::{
-    Act, Command, KeyCorrection, Outcome,
+    Act, KeyCorrection,
     rulings::{CorrectedKey, Ruling},
 };
 
@@ -48,7 +47,7 @@ impl Handler for PreviewKey {
         let work = move || {
             let before = answer_key::open(&service.cluster_key, paper, &held.wrapped)?;
             let texts = publish::opened(&service, paper)?;
-            let corrected = held.correct(&service, &before, &texts, &self.body.0, self.columns.as_deref())?;
+            let corrected = held.correct(&before, &texts, &self.body.0, self.columns.as_deref())?;
             let mut preview = compare(
                 &service,
                 &caller,
@@ -115,7 +114,6 @@ impl Held {
 
     fn correct(
         &self,
-        service: &Service,
         set: &KeySet,
         texts: &Paper,
         file: &[u8],
@@ -127,11 +125,7 @@ impl Held {
             .map_err(|error| ServiceError::bad_request(format!("columns: {error}")))?;
         let apply = |scope| key_correction::apply(set, &self.outline, Some(texts), file, &mapping, scope);
         if self.is_open && self.exam.is_some() {
-            let made = apply(Scope::ByMedium)?;
-            if !made.set.cancellations.is_empty() {
-                service.require_level(10, "a key correction with `spread` or `attempted`")?;
-            }
-            return Ok(made);
+            return Ok(apply(Scope::ByMedium)?);
         }
         // Refuse, because a correction here would drop the key's existing rules for single mediums, and its `spread` or
         // `attempted` cancellations.
@@ -170,9 +164,6 @@ impl Handler for CorrectKey {
         let waits = if let Some(draft) = draft {
             let key = CorrectedKey { file, wrapped };
             Some(draft.submit(&service, &caller, Some(key)).await?).filter(|decided| !decided.done)
-        } else if caller == Caller::Operator && exam.is_none() {
-            correct_alone(&service, paper, before, wrapped).await?;
-            None
         } else {
             let act = Act::CorrectKey(KeyCorrection {
                 paper,
@@ -183,11 +174,6 @@ impl Handler for CorrectKey {
             Some(approvals::decide(&service, &caller, act).await?).filter(|decided| !decided.done)
         };
         let mediums: Vec<String> = corrected.set.corrected_mediums().map(str::to_owned).collect();
-        let score_again = if corrected.set.is_plain() {
-            score_again(&service, paper)
-        } else {
-            Vec::new()
-        };
         Ok(KeyCorrected {
             paper: paper.to_string(),
             waits,
@@ -196,59 +182,11 @@ impl Handler for CorrectKey {
             dropped: corrected.dropped as u64,
             bonus: corrected.bonus as u64,
             warnings: corrected.warnings.into_iter().map(InputError::from).collect(),
-            score_again,
             exam,
             is_in_test,
             mediums,
         })
     }
-}
-
-/// Returns the paper's sittings that already have scores and so need rescoring, each with its policy on late answers.
-fn score_again(service: &Service, paper: PaperRef) -> Vec<ScoreAgain> {
-    service.centre.read(|state| {
-        let sittings = state.sittings_on(paper);
-        let sets = sittings.filter_map(|sitting| state.current_scores(sitting.id));
-        sets.map(|set| ScoreAgain {
-            sitting: set.sitting,
-            count_late: set.policy == LatePolicy::CountLate,
-        })
-        .collect()
-    })
-}
-
-/// Stores a corrected key without a second approval, which the operators' token may do outside strict mode.
-async fn correct_alone(
-    service: &Service,
-    paper: PaperRef,
-    before: KeyVersion,
-    wrapped_answer_key: Vec<u8>,
-) -> Result<(), ServiceError> {
-    // Two concurrent corrections would both start from the same key, and the first would be lost.
-    let now = service
-        .centre
-        .read(|state| state.paper(paper).map(|row| row.key_version));
-    if now != Some(before) {
-        return Err(ServiceError::conflict(
-            "somebody else corrected the key at the same time; send this key correction again",
-        ));
-    }
-    let command = Command::CorrectKey {
-        paper,
-        wrapped_answer_key,
-    };
-    let Outcome::Key(version) = service.propose(&Caller::Operator, command).await? else {
-        return Err(ServiceError::fault("correcting a key gave an unexpected answer"));
-    };
-    if version.0 != before.0 + 1 {
-        tracing::error!(%paper, %before, %version, "two corrections of a key crossed; check the last one");
-        return Err(ServiceError::conflict(
-            "somebody else corrected the key at the same time: both versions are kept and the newest lacks the other's \
-                 changes; send the other key correction again",
-        ));
-    }
-    tracing::info!(%paper, %version, "an answer key was corrected");
-    Ok(())
 }
 
 /// Previews a correction that awaits its second approval. The file is not stored, so the warnings about its lines are
@@ -319,7 +257,7 @@ fn compare(
         preview.changes = vec![unsealed::sealed_key_placeholder()];
     } else {
         preview.changes = effect::changes(texts, before, after);
-        preview.sittings = effect::effects(service, paper, before, after)?;
+        preview.sittings = effect::effects(service, paper, after)?;
         preview.warnings.extend(effect::replaced_whole(before, after));
     }
     preview
@@ -379,7 +317,7 @@ fn corrected(
     columns: Option<&str>,
 ) -> Result<(CorrectedSet, Vec<u8>), ServiceError> {
     let before = answer_key::open(&service.cluster_key, texts.paper, &held.wrapped)?;
-    let corrected = held.correct(service, &before, texts, file, columns)?;
+    let corrected = held.correct(&before, texts, file, columns)?;
     for key in corrected.set.mediums.values().chain([&corrected.set.common]) {
         key.check(&held.outline)
             .map_err(|error| ServiceError::conflict(error.to_string()))?;

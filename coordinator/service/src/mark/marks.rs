@@ -13,7 +13,6 @@ mod withdrawing;
 
 use std::{collections::BTreeSet, sync::Arc};
 
-use cluster::raft::ProposeError;
 use ops_api::{
     KeyChange, MarkingRow, SetTolerance,
     mark::marks::{ChangeTolerance, GetMarkingStatus},
@@ -25,26 +24,22 @@ use papers::{
 use protocol::ids::{ItemNo, SittingId};
 use state::{Command, GivenMark, MARKERS, MarkerRole, ScriptId, ScriptMarks};
 
-pub(crate) use self::history::{Withdrawn, history};
+pub(crate) use self::history::history;
 use crate::{
     Caller, Handler, Remedy, Service, ServiceError,
     access::approvals::countersign,
     blocking,
     lookup::known_sitting,
-    mark::scoring::{
-        scorer,
+    mark::{
         scripts::{ByHand, Script, Scripts},
+        sitting_key,
     },
     query::policy_of,
 };
 
-/// The command level from which a stored mark or tolerance includes the maximum that it is out of ([`Mark`]). Older
-/// coordinators cannot read that form.
-const WORTH_LEVEL: u16 = 5;
-
 /// Loads a sitting's scripts for the items that are marked by hand, according to its latest answer key.
 async fn by_hand(service: &Service, sitting: SittingId) -> Result<Scripts, ServiceError> {
-    let (key, _) = scorer::answer_key(&service.centre, &service.cluster_key, sitting, None)?;
+    let key = sitting_key::open(service, sitting, None)?;
     let attempts = Arc::new(service.centre.load_counted(sitting).await?);
     Ok(Scripts::new(&attempts, &service.cluster_key, &key))
 }
@@ -147,18 +142,11 @@ impl Handler for ChangeTolerance {
             .tolerance
             .parse()
             .map_err(|error: qti::marks::NotMarks| ServiceError::bad_request(error.to_string()))?;
-        let out_of = rules.max;
-        let stored = service.centre.read(|state| {
-            if state.level() >= WORTH_LEVEL {
-                Ok(Mark { marks, out_of }.to_string())
-            } else if rules.first_worth(state, sitting, item) == out_of {
-                Ok(marks.to_string())
-            } else {
-                Err(ProposeError::UpgradeNotFinished(
-                    "a tolerance for a question whose worth has changed",
-                ))
-            }
-        })?;
+        let stored = Mark {
+            marks,
+            out_of: rules.max,
+        }
+        .to_string();
         let command = Command::SetTolerance {
             sitting,
             item,

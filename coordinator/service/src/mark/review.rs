@@ -6,7 +6,7 @@ mod origins;
 use cluster::raft::LoadedSitting;
 use ops_api::{
     Decide, DecisionRow, ReviewAnswer, ReviewRow,
-    mark::stored_scores::{DecideReview, ListReviews},
+    mark::review::{DecideReview, ListReviews},
 };
 use papers::{
     AnswerKey, Marks,
@@ -28,7 +28,7 @@ use crate::{
     access::approvals::countersign,
     blocking,
     lookup::{known_sitting, unknown_sitting},
-    mark::scoring::scorer,
+    mark::sitting_key,
     prepare::papers::publish,
 };
 
@@ -143,7 +143,7 @@ impl Reviewer {
         let released = paper.ok_or_else(|| unknown_sitting(sitting))?;
         Ok(Self {
             attempts: service.centre.load_counted_blocking(sitting)?,
-            key: scorer::answer_key(&service.centre, &service.cluster_key, sitting, None)?.0,
+            key: sitting_key::open(service, sitting, None)?,
             paper: released
                 .map(|paper| publish::opened(service, paper))
                 .transpose()?,

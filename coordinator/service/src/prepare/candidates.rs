@@ -20,14 +20,15 @@ use protocol::{
     ids::{CandidateId, SittingId},
     time::Instant,
 };
-use state::{Command, Entrant, Group, Rejection, State, exam::ExamCommand};
+use state::{Entrant, Group, Rejection, State, exam::ExamCommand};
 
 use self::search::Search;
 use crate::{
     Caller, Handler, Service, ServiceError, blocking,
     caller::Scope,
     lookup::{self, known_sitting},
-    query::{CANDIDATES_AT_ONCE, Listed, district_name, working_roster},
+    prepare::exams::{command, current_exams},
+    query::{CANDIDATES_AT_ONCE, Listed, current_candidates, district_name},
 };
 
 const FOUND_MAX: usize = 50;
@@ -86,64 +87,54 @@ impl Handler for GetCandidate {
 
 impl Handler for RemoveCandidate {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        let (candidate, reason) = (self.candidate, self.body.reason.trim().to_owned());
-        let lists = lists(&service, candidate, self.exam.as_deref())?;
-        for exam in &lists {
-            let reason = reason.clone();
-            let command = match exam {
-                Some(exam) => crate::prepare::exams::command(ExamCommand::Remove(*exam, candidate, reason)),
-                None => Command::RemoveCandidate { candidate, reason },
-            };
-            service.propose(&caller, command).await?;
+        let (candidate, reason) = (self.candidate, self.body.reason.trim());
+        let exams = exams_to_change(&service, candidate, self.exam.as_deref())?;
+        for exam in &exams {
+            let removal = ExamCommand::Remove(*exam, candidate, reason.to_owned());
+            service.propose(&caller, command(removal)).await?;
         }
-        wait_for_record(&service, candidate, &lists, |one| one.is_removed).await
+        wait_for_record(&service, candidate, &exams, |one| one.is_removed).await
     }
 }
 
 impl Handler for RestoreCandidate {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let candidate = self.candidate;
-        let lists = lists(&service, candidate, self.exam.as_deref())?;
-        for exam in &lists {
-            let command = match exam {
-                Some(exam) => crate::prepare::exams::command(ExamCommand::Restore(*exam, candidate)),
-                None => Command::RestoreCandidate { candidate },
-            };
-            service.propose(&caller, command).await?;
+        let exams = exams_to_change(&service, candidate, self.exam.as_deref())?;
+        for exam in &exams {
+            service
+                .propose(&caller, command(ExamCommand::Restore(*exam, candidate)))
+                .await?;
         }
-        wait_for_record(&service, candidate, &lists, |one| !one.is_removed).await
+        wait_for_record(&service, candidate, &exams, |one| !one.is_removed).await
     }
 }
 
-/// Returns the lists that a removal or restoration applies to: the named exam, or else the candidate's current exams
-/// and the roster (`None`).
-fn lists(
+/// Returns the exams that a removal or restoration applies to: the named one, or else the candidate's current exams.
+fn exams_to_change(
     service: &Service,
     id: CandidateId,
     named: Option<&str>,
-) -> Result<Vec<Option<ExamId>>, ServiceError> {
-    if let Some(name) = named {
-        return Ok(vec![Some(lookup::exam(service, name)?.id())]);
+) -> Result<Vec<ExamId>, ServiceError> {
+    match named {
+        Some(name) => Ok(vec![lookup::exam(service, name)?.id()]),
+        None => service
+            .centre
+            .read(|state| current_exams(state, id, service.now())),
     }
-    Ok(service.centre.read(|state| {
-        let exams = crate::prepare::exams::current_exams(state, id, service.now());
-        // With no current exam, try the roster anyway, so that an unknown number is rejected there.
-        let roster = (exams.is_empty() || state.roster_entry(id).is_some()).then_some(None);
-        roster.into_iter().chain(exams.into_iter().map(Some)).collect()
-    }))
 }
 
-/// Waits until `is_changed` is true of the candidate in all `lists` on this coordinator, and returns their record.
+/// Waits until `is_changed` is true of the candidate in all `exams` on this coordinator, and returns their record.
 async fn wait_for_record(
     service: &Service,
     id: CandidateId,
-    lists: &[Option<ExamId>],
+    exams: &[ExamId],
     is_changed: fn(Entrant<'_>) -> bool,
 ) -> Result<CandidateRecord, ServiceError> {
     let changed = |state: &State| {
-        let is_applied = lists
+        let is_applied = exams
             .iter()
-            .all(|exam| state.entrant(*exam, id).is_some_and(is_changed));
+            .all(|exam| state.entrant(Some(*exam), id).is_some_and(is_changed));
         record(state, id, &Scope::WHOLE_STATE, None, service.now()).filter(|_| is_applied)
     };
     service.wait_until_applied(changed).await
@@ -152,7 +143,9 @@ async fn wait_for_record(
 /// Searches the current candidates first. Candidates of past years are found only by their number, or if no current
 /// candidate matches.
 fn find(service: &Service, search: &Search, scope: &Scope) -> CandidatesFound {
-    let mut recent = service.centre.read(|state| working_roster(state, service.now()));
+    let mut recent = service
+        .centre
+        .read(|state| current_candidates(state, service.now()));
     if let Some(number) = search.number
         && let Err(place) = recent.binary_search(&number)
     {
@@ -201,12 +194,13 @@ fn find_among(service: &Service, search: &Search, scope: &Scope, ids: &[Candidat
     }
 }
 
-/// Returns the candidate's first registration or roster entry within `scope`, preferring one that is not removed.
+/// Returns the candidate's first registration within `scope`, preferring one that is not removed. Somebody who has
+/// none is shown as an old roster has them.
 fn shown<'a>(state: &'a State, id: CandidateId, scope: &Scope) -> Option<Entrant<'a>> {
     state
         .entrants(id)
         .filter(|one| scope.sees(one.district))
-        .min_by_key(|one| one.is_removed)
+        .min_by_key(|one| (one.group.exam().is_none(), one.is_removed))
 }
 
 pub(crate) fn row(state: &State, one: &Entrant<'_>) -> CandidateRow {
@@ -247,8 +241,7 @@ fn record(
     only: Option<SittingId>,
     now: Instant,
 ) -> Option<CandidateRecord> {
-    let in_roster = state.entrant(None, id).filter(|one| scope.sees(one.district));
-    let one = in_roster.or_else(|| shown(state, id, scope))?;
+    let one = shown(state, id, scope)?;
     let (seat, choices) = (
         state.seat_of(&one).cloned().unwrap_or_default(),
         state.choices_of(&one),
@@ -273,7 +266,7 @@ fn record(
         hall: seat.hall.name,
         seat: seat.label,
         moves_to: state.waiting_move(id).map(|to| district_name(state, to)),
-        in_roster: in_roster.is_some(),
+        in_roster: one.group.exam().is_none(),
         registrations: crate::prepare::exams::registrations_of(state, id, scope),
         exams,
     })

@@ -33,7 +33,7 @@ impl Handler for ReadCards {
         }
         blocking::run(move || {
             service.centre.read(|state| {
-                let reader = Reader::new(state, wanted.sitting, now)?;
+                let reader = Reader::new(state, now);
                 let rows = wanted
                     .people
                     .iter()

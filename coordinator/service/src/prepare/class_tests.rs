@@ -139,7 +139,6 @@ impl Handler for EndEarly {
 
 impl Handler for HideExam {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        service.require_level(11, "hiding an exam")?;
         let (exam, is_hidden) = (
             lookup::class_test(&service, &self.exam)?.id(),
             self.body.is_hidden,

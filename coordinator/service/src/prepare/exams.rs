@@ -255,19 +255,27 @@ pub(crate) fn district_name(state: &State, district: Option<DistrictId>) -> Stri
         .map_or_default(|id| query::district_name(state, id))
 }
 
-/// Returns the candidate's exams that are not over. If all are over and the candidate is not on the roster, returns
-/// their newest exam.
-pub(crate) fn current_exams(state: &State, id: CandidateId, now: Instant) -> Vec<ExamId> {
+/// Returns the candidate's exams that are not over, or else their newest exam. Fails if they have none.
+pub(crate) fn current_exams(
+    state: &State,
+    id: CandidateId,
+    now: Instant,
+) -> Result<Vec<ExamId>, ServiceError> {
     let (all, timetable) = (state.exams_of(id), state.timetable());
-    let mut current: Vec<ExamId> = all
-        .iter()
-        .copied()
-        .filter(|exam| timetable.span(*exam).is_none_or(|span| now < span.until))
-        .collect();
-    if current.is_empty() && state.roster_entry(id).is_none() {
-        current.extend(all.last());
+    let Some(newest) = all.last() else {
+        return Err(match state.entrants(id).next() {
+            Some(_) => ServiceError::conflict(format!(
+                "candidate {id} is only in the roster of an earlier version, which cannot be changed; register them for an exam"
+            )),
+            None => state::Rejection::UnknownCandidate(id).into(),
+        });
+    };
+    let mut current = all.to_vec();
+    current.retain(|exam| timetable.span(*exam).is_none_or(|span| now < span.until));
+    if current.is_empty() {
+        current.push(*newest);
     }
-    current
+    Ok(current)
 }
 
 pub(crate) async fn with_cards(

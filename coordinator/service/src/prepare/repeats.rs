@@ -11,7 +11,6 @@ use protocol::{
     ids::{PaperRef, SittingId},
     sitting::Sitting,
 };
-use state::State;
 
 use crate::{Caller, Handler, Service, ServiceError, blocking, lookup, prepare::questions};
 
@@ -22,25 +21,14 @@ impl Handler for GetRepeats {
             .centre
             .read(|state| state.paper(paper).map(drop))
             .ok_or_else(|| lookup::unknown_paper(paper))?;
-        at_release(&service, paper).await
+        of_paper(&service, paper).await
     }
 }
 
 /// Returns the warning about repeated questions. The second officer reads it before approving a release, a dealing of
 /// key shares or a further sitting.
 pub(crate) async fn warning(service: &Service, paper: PaperRef) -> Result<Option<String>, ServiceError> {
-    Ok(at_release(service, paper).await?.map(|found| found.to_string()))
-}
-
-/// Returns the repeated questions that officers must know of before a paper leaves the centre. Papers used only outside
-/// exams, in sittings for a batch, are exempt: they may reuse questions, as practice tests do.
-async fn at_release(service: &Service, paper: PaperRef) -> Result<Option<RepeatedQuestions>, ServiceError> {
-    let is_by_batch =
-        |state: &State| state.exam_of_paper(paper).is_none() && state.sittings_on(paper).next().is_some();
-    if service.centre.read(is_by_batch) {
-        return Ok(None);
-    }
-    of_paper(service, paper).await
+    Ok(of_paper(service, paper).await?.map(|found| found.to_string()))
 }
 
 /// Returns the questions that a paper repeats from other papers, if any.

@@ -55,7 +55,6 @@ pub(crate) async fn preview(
 }
 
 fn times(service: &Service, exam: ExamId, lead: &ReleaseLead) -> Result<Times, ServiceError> {
-    service.require_level(11, "one request for all releases")?;
     if lead.minutes_before > LEAD_MINUTES_MAX {
         return Err(ServiceError::bad_request(format!(
             "release the papers at most {LEAD_MINUTES_MAX} minutes before their sittings"

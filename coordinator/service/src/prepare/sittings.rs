@@ -3,7 +3,6 @@
 //! The submodules cover the warnings about a plan, and the details of one sitting.
 
 mod possible;
-mod shared_seats;
 pub(crate) mod sitting_detail;
 mod warnings;
 
@@ -161,21 +160,14 @@ fn new_sitting(service: &Service, request: &CreateSitting) -> Result<NewSitting,
             .map(|name| districts::find(service, name))
             .collect::<Result<_, _>>()?,
     };
-    let batch = match &request.exam {
-        Some(_) if !request.batch.is_empty() => {
-            return Err(ServiceError::bad_request(
-                "a sitting is for an exam or for a batch; give only one of the two",
-            ));
-        }
-        Some(name) => protocol::exam::batch_of(&lookup::exam(service, name)?.name),
-        None if protocol::exam::name_in(&request.batch).is_some() => {
-            return Err(state::Rejection::ControlCharacter {
-                what: "the batch".into(),
-            }
-            .into());
-        }
-        None => request.batch.clone(),
-    };
+    let exam = request
+        .exam
+        .as_ref()
+        .filter(|_| request.batch.is_empty())
+        .ok_or_else(|| {
+            ServiceError::bad_request("a sitting belongs to an exam; name the exam, and no batch")
+                .remedy(Remedy::ListExams)
+        })?;
     Ok(NewSitting {
         title: request.title.clone(),
         paper: paper_ref(&request.paper)?,
@@ -183,7 +175,7 @@ fn new_sitting(service: &Service, request: &CreateSitting) -> Result<NewSitting,
         closes: Instant(request.closes),
         duration_ms: request.duration_ms,
         districts,
-        batch,
+        batch: protocol::exam::batch_of(&lookup::exam(service, exam)?.name),
         order_secret: Hash(rand::random()),
     })
 }

@@ -16,7 +16,7 @@ use papers::plural::counted;
 use protocol::{ids::PaperRef, time::Instant};
 use state::{
     Act, State, SubjectCommand,
-    examiners::{ExaminerId, Side, TESTS_LEVEL},
+    examiners::{ExaminerId, Side},
     test_banks::{TestBank, TestBankCommand, without_part},
 };
 
@@ -67,7 +67,6 @@ impl Handler for ReadBank {
 
 impl Handler for UnshareBank {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        service.require_level(TESTS_LEVEL, "sharing a bank")?;
         let end = TestBankCommand::Unshare(self.bank);
         approvals::decide(&service, &caller, Act::Subject(SubjectCommand::TestBanks(end))).await
     }

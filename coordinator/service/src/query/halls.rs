@@ -142,7 +142,6 @@ pub(crate) fn door(case: DoorCase) -> Door {
         DoorCase::BegunAbsent => Door::BegunAbsent,
         DoorCase::BegunUnmarked => Door::BegunUnmarked,
         DoorCase::NotBegun => Door::NotBegun,
-        _ => Door::Unknown,
     }
 }
 

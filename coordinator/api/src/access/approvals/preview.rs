@@ -53,8 +53,7 @@ macro_rules! previews {
                 $(if let Some(preview) = &self.$field {
                     return Some(ActPreview::$variant(preview.clone()));
                 })*
-                let marks = (!self.marks.is_empty()).then(|| ActPreview::Marks(self.marks.clone()));
-                marks.or_else(|| self.older_key_preview().map(ActPreview::from))
+                (!self.marks.is_empty()).then(|| ActPreview::Marks(self.marks.clone()))
             }
         }
     };
@@ -127,18 +126,5 @@ impl ActPreview {
             Self::Debarment(debarment) => debarment.people.is_empty(),
             _ => false,
         }
-    }
-}
-
-impl PendingRequest {
-    /// Rebuilds a key correction's preview from `key_changes` and `key_effects`, which are all that a centre up to
-    /// version 0.5.0 sends.
-    fn older_key_preview(&self) -> Option<KeyPreview> {
-        (!self.key_changes.is_empty()).then(|| KeyPreview {
-            changes: self.key_changes.clone(),
-            sittings: self.key_effects.clone(),
-            is_hidden: self.key_effects.is_empty(),
-            ..KeyPreview::default()
-        })
     }
 }

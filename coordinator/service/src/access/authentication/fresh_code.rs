@@ -1,7 +1,7 @@
 //! Asks for a fresh authenticator code before an act that cannot be undone, so that an unattended session is not
 //! enough.
 
-use state::{Command, State, SubjectCommand, access::AccessCommand};
+use state::{Command, SubjectCommand, access::AccessCommand};
 
 use super::sign_in;
 use crate::{Caller, ErrorKind, Remedy, Service, ServiceError, access::accounts};
@@ -32,12 +32,7 @@ impl Service {
         let guess = self.begin_guess(caller, &name, Some(&account)).await?;
         let totp_step = sign_in::check_code(self, &account, secret, code)?;
         self.release_guess(caller, &guess).await;
-        let command = if self.centre.read(State::keeps_access_records) {
-            Command::Subject(SubjectCommand::Access(AccessCommand::UseCode { name, totp_step }))
-        } else {
-            let totp_step = Some(totp_step);
-            Command::SignIn { name, totp_step }
-        };
+        let command = Command::Subject(SubjectCommand::Access(AccessCommand::UseCode { name, totp_step }));
         self.propose(caller, command).await.map(drop)
     }
 }

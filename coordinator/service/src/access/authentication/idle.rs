@@ -5,7 +5,6 @@
 //! API does not accept such tokens.
 
 use cluster::keys::account_secrets as secrets;
-use state::State;
 
 use crate::Service;
 
@@ -27,12 +26,10 @@ pub struct BrowserSession {
 
 impl Service {
     /// Stamps a session token with the current time, for a browser to keep. Other kinds of token are returned
-    /// unchanged, and so is every token while a coordinator of an older version may have to read it.
+    /// unchanged.
     pub fn browser_token(&self, token: &str) -> String {
         let stamped = secrets::stamp(&self.cluster_key, token, self.clock.for_sign_in());
-        stamped
-            .filter(|_| self.centre.read(State::keeps_access_records))
-            .unwrap_or_else(|| token.to_owned())
+        stamped.unwrap_or_else(|| token.to_owned())
     }
 
     /// Decodes a token that [`Self::browser_token`] issued.

@@ -5,7 +5,7 @@ use std::collections::HashSet;
 
 use daemon::Clock;
 use ops_api::{Parameters, PersonalData, Spec};
-use state::{State, access::AccessCommand};
+use state::access::AccessCommand;
 
 use super::records::Recorded;
 use crate::{Caller, ErrorKind, Service, ServiceError};
@@ -54,9 +54,7 @@ impl Service {
         {
             return;
         }
-        if !self.centre.read(State::keeps_access_records) {
-            tracing::info!(by, what, "personal data was read");
-        } else if self
+        if self
             .record(caller, AccessCommand::NoteReading(what.clone()))
             .await
             != Recorded::Yes

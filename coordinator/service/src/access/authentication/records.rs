@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use cluster::raft::ProposeError;
-use state::{Command, State, SubjectCommand, access::AccessCommand};
+use state::{Command, SubjectCommand, access::AccessCommand};
 
 use crate::{Caller, Service};
 
@@ -20,7 +20,7 @@ pub(super) enum Recorded {
 
 impl Service {
     pub(super) async fn record(&self, caller: &Caller, command: AccessCommand) -> Recorded {
-        if !self.has_leader() || !self.centre.read(State::keeps_access_records) {
+        if !self.has_leader() {
             return Recorded::Unknown;
         }
         let (by, command) = (

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use daemon::Clock;
 use ops_api::{Method, Parameters, Spec};
-use state::{Command, State};
+use state::Command;
 
 use super::personal_data::{self, SEARCH_WORDS};
 use crate::{Caller, ErrorKind, Service, ServiceError};
@@ -25,7 +25,6 @@ impl Service {
     ) -> ServiceError {
         let is_refusal = match error.kind {
             ErrorKind::TokenInvalid
-            | ErrorKind::OfficerTokenInvalid
             | ErrorKind::SignInRefused
             | ErrorKind::Forbidden
             | ErrorKind::RateLimited => true,
@@ -45,7 +44,7 @@ impl Service {
             | ErrorKind::Removed
             | ErrorKind::DiskFull => false,
         };
-        if !is_refusal || !self.centre.read(State::has_accounts) {
+        if !is_refusal {
             return error;
         }
         let Some(left_out) = self.limits.refusal(caller, spec.name, self.clock.monotonic_ms()) else {

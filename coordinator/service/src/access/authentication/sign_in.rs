@@ -148,7 +148,6 @@ fn own_name(caller: &Caller) -> Result<&str, ServiceError> {
 
 fn find(service: &Service, name: &str) -> Result<Option<Account>, ServiceError> {
     service.require_membership()?;
-    service.require_upgrade()?;
     // Bound the name's length, because it is compared with every account's name under the state's lock.
     Ok(Some(name)
         .filter(|name| name.len() <= 2 * state::bounds::NAME_BYTES_MAX)
@@ -305,19 +304,12 @@ fn is_invited(service: &Service, account: &Account, typed: &str) -> bool {
         Some(expires) => {
             service.now() < expires && secrets::is_invitation(&service.cluster_key, account, typed)
         }
-        None => service
-            .officer_with(typed)
-            .is_ok_and(|officer| officer.officer() == Some(&account.profile.name)),
+        None => service.is_officers_secret(&account.profile.name, typed),
     }
 }
 
 pub(super) async fn hash_password(service: &Service, password: Secret) -> Result<String, ServiceError> {
-    // Normalise only once all coordinators are upgraded, because older versions compare the password exactly as typed.
-    let password = if service.centre.read(State::keeps_access_records) {
-        secrets::normalise(&password.0)
-    } else {
-        password.0
-    };
+    let password = secrets::normalise(&password.0);
     hashing(service, move || secrets::hash_password(&password))
         .await?
         .map_err(ServiceError::fault)

@@ -7,7 +7,7 @@ use protocol::{exam::ExamId, ids::NodeId, sitting::Sitting, time::Instant};
 use state::State;
 
 use super::patience::{self, TestSettings};
-use crate::{Caller, Service, lookup, mark::scoring::scorer};
+use crate::{Caller, Service, lookup, mark::sitting_key};
 
 /// How long after a closing its marks may still be shown without a person. It spares the search for such tests from
 /// reading the shown marks of all years from the disk.
@@ -86,9 +86,9 @@ pub(super) fn has_essays(service: &Service, exam: ExamId) -> bool {
         .centre
         .read(|state| state.sittings_in(Some(exam)).map(|one| one.id).collect());
     // The key of a paper that nobody sat stays sealed.
-    let key = |id| scorer::answer_key(&service.centre, &service.cluster_key, id, None).ok();
+    let key = |id| sitting_key::open(service, id, None).ok();
     let mut keys = sittings.into_iter().filter_map(key);
-    keys.any(|(key, _)| key.items.values().any(|item| matches!(item.key, Key::ByHand)))
+    keys.any(|key| key.items.values().any(|item| matches!(item.key, Key::ByHand)))
 }
 
 /// Returns the number of the last closing, if its marks may be shown without a person. They are shown once for each

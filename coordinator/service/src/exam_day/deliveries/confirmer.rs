@@ -5,11 +5,7 @@ use std::time::Duration;
 
 use daemon::{CancellationToken, Clock as _};
 use protocol::ids::SittingId;
-use state::{
-    Command, State, SubjectCommand,
-    deliveries::DeliveryCommand,
-    held_marks::{HELD_MARKS_LEVEL, HeldMarksCommand},
-};
+use state::{Command, State, SubjectCommand, deliveries::DeliveryCommand, held_marks::HeldMarksCommand};
 
 use crate::{Service, ServiceError, exam_day::outages, query};
 
@@ -75,9 +71,7 @@ async fn carry_out(service: &Service, commands: Vec<DeliveryCommand>) -> Result<
 
 /// Returns the note that a test's batch ended while no exam server was running, if it did.
 fn outage(service: &Service, state: &State, sitting: SittingId) -> Option<HeldMarksCommand> {
-    let test = state
-        .test_of_sitting(sitting)
-        .filter(|_| state.level() >= HELD_MARKS_LEVEL)?;
+    let test = state.test_of_sitting(sitting)?;
     let nodes = state.nodes_ever_at(test.district.into());
     let runs: Vec<_> = nodes.filter_map(|node| service.gateway.run_of(node)).collect();
     let cut_off = outages::newly_cut_off(state, state.sitting(sitting)?, &runs, service.now());

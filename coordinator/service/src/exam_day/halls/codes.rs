@@ -13,7 +13,7 @@ use crate::{
     Caller, Handler, Service, ServiceError, blocking,
     exam_day::days::parse_day,
     machines::{districts, heartbeats},
-    query::working_roster,
+    query::current_candidates,
 };
 
 impl Handler for ReplaceHallCode {
@@ -23,7 +23,7 @@ impl Handler for ReplaceHallCode {
         let day = day.as_deref().map_or(Ok(service.zone().day(now)), parse_day)?;
         let worker = service.clone();
         let mut halls = blocking::run(move || {
-            let ids = worker.centre.read(|state| working_roster(state, now));
+            let ids = worker.centre.read(|state| current_candidates(state, now));
             sheets::halls(&worker, &ids, |one| one.district == district)
         })
         .await?;

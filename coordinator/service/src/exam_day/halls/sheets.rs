@@ -16,10 +16,10 @@ use protocol::{
 use state::{Command, Entrant, Group, State, Terms};
 
 use crate::{
-    Caller, Handler, Remedy, Service, ServiceError, blocking,
+    Caller, Handler, Service, ServiceError, blocking,
     exam_day::days::parse_day,
     machines::districts,
-    query::{CANDIDATES_AT_ONCE, district_name, full_title, working_roster},
+    query::{CANDIDATES_AT_ONCE, current_candidates, district_name, full_title},
 };
 
 /// The maximum number of days for which one hall gets sheets in one request. A sitting may stay open for months.
@@ -40,17 +40,13 @@ impl Handler for MakeHallSheets {
             .district
             .map(|name| districts::find(&service, &name))
             .transpose()?;
-        if !service.centre.read(State::has_accounts) {
-            return Err(ServiceError::conflict(
-                "exam servers cannot check a hall's code until the upgrade is finished",
-            )
-            .remedy(Remedy::FinishUpgrade));
-        }
         let is_wanted = move |district| scope.sees(district) && only.is_none_or(|only| only == district);
         let mut warnings = Vec::new();
         let (worker, ids) = (
             service.clone(),
-            service.centre.read(|state| working_roster(state, service.now())),
+            service
+                .centre
+                .read(|state| current_candidates(state, service.now())),
         );
         let zone = service.zone();
         let (timetable, first) = (
@@ -66,12 +62,7 @@ impl Handler for MakeHallSheets {
         let sheets = blocking::run(move || sheets(&worker, &halls(&worker, &ids, is_wanted), day)).await??;
         warnings.extend(service.centre.read(|state| without_address(state, &sheets)));
         let (sites, sheets): (BTreeSet<Site>, Vec<HallSheet>) = sheets.into_iter().unzip();
-        if !service.centre.read(State::keeps_seats) {
-            warnings.push(
-                "each district is one hall until the upgrade is finished and the roster is imported again"
-                    .to_owned(),
-            );
-        } else if !sheets.is_empty() {
+        if !sheets.is_empty() {
             let subject = format!(
                 "{} on {}",
                 distinct(sheets.iter().map(|one| &one.district)),
@@ -89,7 +80,7 @@ impl Handler for MakeHallSheets {
     }
 }
 
-/// Groups the candidates `ids` by hall, keeping only the registrations and roster entries that satisfy `is_wanted`. It
+/// Groups the candidates `ids` by hall, keeping only the registrations that satisfy `is_wanted`. It
 /// reads in chunks, so that the state's lock never delays applying Raft entries for long. The people of examiners'
 /// tests are in no hall of the board.
 pub(crate) fn halls(
@@ -101,7 +92,8 @@ pub(crate) fn halls(
     for ids in ids.chunks(CANDIDATES_AT_ONCE) {
         service.centre.read(|state| {
             let all = ids.iter().flat_map(|id| state.entrants(*id));
-            let of_board = all.filter(|one| !state.is_examiners_exam(one.group.exam()));
+            let of_board =
+                all.filter(|one| one.group.exam().is_some() && !state.is_examiners_exam(one.group.exam()));
             for one in of_board.filter(|one| !one.is_removed && is_wanted(one)) {
                 let hall = state.seat_of(&one).map_or_default(|seat| seat.hall.clone());
                 halls
@@ -114,8 +106,7 @@ pub(crate) fn halls(
     halls
 }
 
-/// Makes the sheets of `halls`, each paired with the site whose nodes accept its code. A hall can have two sites: exam
-/// candidates use the venue's own nodes, but roster candidates use the district's.
+/// Makes the sheets of `halls`, each paired with the site whose nodes accept its code.
 pub(crate) fn sheets(
     service: &Service,
     halls: &Halls,
@@ -124,20 +115,13 @@ pub(crate) fn sheets(
     let mut sheets = Vec::new();
     for ((district, hall), candidates) in halls {
         service.centre.read(|state| {
-            let own = state.site_serving(
+            let site = state.site_serving(
                 candidates.iter().find_map(|(_, group)| group.borrowed().exam()),
                 *district,
                 &hall.centre,
             );
-            let (at_own, others): (Vec<_>, Vec<_>) = candidates
-                .iter()
-                .cloned()
-                .partition(|(_, group)| own.venue.is_none() || group.borrowed().exam().is_some());
-            for (site, candidates) in [(own, at_own), (own.of_district(), others)] {
-                let found = (!candidates.is_empty())
-                    .then(|| of_hall(service, state, (site, hall), &candidates, only));
-                sheets.extend(found.into_iter().flatten().map(|sheet| (site, sheet)));
-            }
+            let found = of_hall(service, state, (site, hall), candidates, only);
+            sheets.extend(found.into_iter().map(|sheet| (site, sheet)));
         });
         if sheets.len() > SHEETS_MAX {
             return Err(ServiceError::bad_request(format!(

@@ -185,7 +185,6 @@ async fn compute(service: &Service) -> Result<Shared, ServiceError> {
             sittings: Vec::new(),
             papers: Vec::new(),
             omits_older: false,
-            batches: query::batches(state),
             contacts: on_call.map(|one| accounts::shown(state, &one.profile)).collect(),
             backups: state
                 .coordinators()
@@ -282,7 +281,6 @@ fn narrow(mut overview: Overview, scope: &Scope) -> Overview {
         .contacts
         .retain(|one| one.districts.iter().all(|name| names.contains(name)));
     overview.cases.retain(|one| names.contains(&one.district));
-    overview.batches.clear();
 
     overview
 }

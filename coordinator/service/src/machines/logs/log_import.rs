@@ -15,10 +15,7 @@ use protocol::{
     ids::{LogId, Sequence},
     wire::centre::Refusal,
 };
-use state::{
-    Command, Outcome, SubjectCommand,
-    histories::{HISTORIES_LEVEL, HistoryCommand},
-};
+use state::{Command, Outcome, SubjectCommand, histories::HistoryCommand};
 
 use crate::{Caller, Handler, Service, ServiceError, blocking};
 
@@ -82,10 +79,6 @@ async fn admit(
         .read(|state| state.node(log.node).map(|row| row.district));
     match district {
         None if log.node == maker.node => {
-            service.require_level(
-                HISTORIES_LEVEL,
-                "importing from an exam server that joined after the backup",
-            )?;
             let note = HistoryCommand::NoteLostNode(maker.node, maker.district, maker.signing_key);
             service
                 .propose(caller, Command::Subject(SubjectCommand::Histories(note)))

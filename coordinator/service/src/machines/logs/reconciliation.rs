@@ -10,8 +10,8 @@ use std::{
 
 use cluster::sessions::NodeSession;
 use ops_api::{
-    Difference, OutstandingSite, ReconciledDistrict, Reconciliation, ScoreWarning, WarningKind,
-    close::closings::MissingNode, first_names, mark::stored_scores::Reconcile,
+    Difference, OutstandingSite, ReconciledDistrict, Reconciliation, close::closings::MissingNode,
+    first_names, mark::records::Reconcile,
 };
 use protocol::{
     ids::{DistrictId, LogId, NodeId, Sequence, SittingId},
@@ -25,7 +25,7 @@ use crate::{
     exam_day::deliveries,
     lookup::known_sitting,
     machines::heartbeats,
-    mark::scoring::staleness,
+    mark::stored_scores::warnings,
     query::{self, shortfalls},
     verdicts,
 };
@@ -53,8 +53,8 @@ impl Handler for Reconcile {
                 .await
                 .is_ok();
         let warnings = match standing.filter(|_| is_open) {
-            Some(set) => service.score_warnings(set).await?,
-            None => service.centre.read(|state| staleness::of_board(state, sitting)),
+            Some(set) => warnings::of_set(&service, set).await?,
+            None => service.centre.read(|state| warnings::of_board(state, sitting)),
         };
 
         let counter = service.clone();
@@ -91,33 +91,6 @@ impl Handler for Reconcile {
             })
         })
     }
-}
-
-/// Returns a warning if nodes in the sitting's districts are disconnected, because their candidates may be missing from
-/// its scores altogether.
-pub(crate) async fn unheard(service: &Service, sitting: SittingId) -> Option<ScoreWarning> {
-    let (sessions, now) = (heartbeats::all_sessions(service).await, service.now());
-    let names: Vec<String> = service.centre.read(|state| {
-        let districts = state
-            .sitting(sitting)
-            .into_iter()
-            .flat_map(|sitting| &sitting.districts);
-        let sites = sites_of(state, [sitting]);
-        let removed = with_removed_nodes(state, sitting, &sessions, now);
-        let named = districts.map(|district| (*district, query::district_name(state, *district)));
-        let unheard = named.filter(|(district, name)| {
-            removed.iter().any(|one| one.district == *name)
-                || !not_known(state, *district, &sites, &sessions, now).is_empty()
-        });
-        unheard.map(|(_, name)| name).collect()
-    });
-    (!names.is_empty()).then(|| {
-        let text = format!(
-            "exam servers in {} are not heard, and may hold more answers",
-            names.join(", ")
-        );
-        ScoreWarning::new(WarningKind::Unheard, text)
-    })
 }
 
 /// Returns the sites that have not delivered a sitting and have a removed node. [`not_known`] cannot report those,

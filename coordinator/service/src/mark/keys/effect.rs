@@ -1,23 +1,12 @@
 //! Describes what a corrected key would change: the right answers, in the question's own words, and whose marks change,
-//! given the answers that the centre has now. Nothing is stored. For an exam, `publish::results::key_effects` counts
-//! the changed marks.
+//! given the answers that the centre has now. Nothing is stored.
 
-use std::sync::Arc;
-
-use ops_api::{CHANGES_NAMED_MAX, InputError, KeyChange, KeyEffect, MarksChange};
+use ops_api::{InputError, KeyChange, KeyEffect};
 use papers::{AnswerKey, ItemKey, ItemRule, Key, KeyRules, KeySet, medium_names, plural};
-use protocol::{
-    exam::ExamId,
-    ids::{PaperRef, SittingId},
-    merge::LatePolicy,
-    paper::Paper,
-};
+use protocol::{exam::ExamId, ids::PaperRef, paper::Paper};
 use results::keys::KeyPart;
 
-use crate::{
-    Service, ServiceError, mark::scoring::scripts::Scripts, publish::results::key_effects,
-    query::CANDIDATES_AT_ONCE,
-};
+use crate::{Service, ServiceError, publish::results::key_effects};
 
 /// Describes the differences between two keys: the changes for everybody, and those that apply only to some mediums.
 pub(super) fn changes(paper: &Paper, before: &KeySet, after: &KeySet) -> Vec<KeyChange> {
@@ -157,90 +146,14 @@ fn replaced_in(before: &AnswerKey, after: &AnswerKey) -> Vec<InputError> {
     warnings.collect()
 }
 
-/// Counts the candidates whose marks change, in each sitting of the paper that somebody has begun. This is slow for
-/// large sittings.
+/// Counts the candidates whose marks change, in each sitting of the paper's exam. This is slow for large sittings.
 pub(super) fn effects(
     service: &Service,
     paper: PaperRef,
-    before: &KeySet,
     after: &KeySet,
 ) -> Result<Vec<KeyEffect>, ServiceError> {
-    if let Some(exam) = service
+    let exam = service
         .centre
-        .read(|state| state.exam_of_paper(paper).map(ExamId::of))
-    {
-        return key_effects(service, exam, after);
-    }
-    let sittings: Vec<(SittingId, String, LatePolicy)> = service.centre.read(|state| {
-        let policy = |id| state.current_scores(id).map_or_default(|set| set.policy);
-        let sittings = state.sittings_on(paper);
-        sittings
-            .map(|one| (one.id, one.title.clone(), policy(one.id)))
-            .collect()
-    });
-    let mut effects = Vec::new();
-    for (sitting, title, policy) in sittings {
-        let none = KeyEffect {
-            sitting,
-            title,
-            ..KeyEffect::default()
-        };
-        let effect = effect(service, none, policy, &before.common, &after.common)?;
-        if effect.gain + effect.lose + effect.same > 0 {
-            effects.push(effect);
-        }
-    }
-    Ok(effects)
-}
-
-fn effect(
-    service: &Service,
-    mut effect: KeyEffect,
-    policy: LatePolicy,
-    before: &AnswerKey,
-    after: &AnswerKey,
-) -> Result<KeyEffect, ServiceError> {
-    let held = Arc::new(service.centre.load_counted_blocking(effect.sitting)?);
-    let scripts = [before, after].map(|key| Scripts::new(&held, &service.cluster_key, key));
-    let candidates = service.centre.read(|state| state.candidates_of([effect.sitting]));
-    for piece in candidates.chunks(CANDIDATES_AT_ONCE) {
-        let attempts = held.read(|state, attempts| {
-            let begun = attempts
-                .counting_of(piece, policy)
-                .into_iter()
-                .filter(|(_, attempt)| attempt.started.is_some());
-            let marked = begun.map(|(candidate, attempt)| {
-                let marks = scripts
-                    .each_ref()
-                    .map(|scripts| scripts.marks(state, candidate, &attempt, policy));
-                let person = state.person(effect.sitting, candidate);
-                let person = person.map(|person| (person.roll.to_owned(), person.name.to_owned()));
-                (candidate, person, attempt, marks)
-            });
-            marked.collect::<Vec<_>>()
-        });
-        for (candidate, person, attempt, [old, new]) in attempts {
-            let from = papers::score_with(before, &attempt, policy, &old);
-            let to = papers::score_with(after, &attempt, policy, &new);
-            match to.total.cmp(&from.total) {
-                std::cmp::Ordering::Equal => {
-                    effect.same += 1;
-                    continue;
-                }
-                std::cmp::Ordering::Greater => effect.gain += 1,
-                std::cmp::Ordering::Less => effect.lose += 1,
-            }
-            if let Some((roll, name)) = person.filter(|_| effect.candidates.len() < CHANGES_NAMED_MAX) {
-                effect.candidates.push(MarksChange {
-                    candidate,
-                    roll,
-                    name,
-                    from: Some(from.total_text()),
-                    to: to.total_text(),
-                    why: String::new(),
-                });
-            }
-        }
-    }
-    Ok(effect)
+        .read(|state| state.exam_of_paper(paper).map(ExamId::of));
+    exam.map_or(Ok(Vec::new()), |exam| key_effects(service, exam, after))
 }

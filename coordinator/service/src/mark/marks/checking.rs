@@ -14,11 +14,10 @@ use protocol::ids::{ItemNo, SittingId};
 use state::{GivenMark, MarkerRole, NewMark, ScriptId, ScriptMarks, State, bounds::NAME_BYTES_MAX};
 
 use super::{
-    WORTH_LEVEL,
     file::{Line, fault},
     predecessors, revision,
 };
-use crate::{Remedy, mark::scoring::scripts::ByHand};
+use crate::{Remedy, mark::scripts::ByHand};
 
 /// If a file names its marker, it needs at least this many marks before complete agreement with another marker suggests
 /// a copy.
@@ -164,12 +163,7 @@ impl Import {
         }
         held.admits(script, &self.marker, self.role)
             .map_err(|rejection| fault(line.number, "script", rejection.to_string()))?;
-        let stored = stored(
-            mark,
-            self.rules.max,
-            state.level(),
-            own.map(|own| own.marks.as_str()),
-        );
+        let stored = mark.to_string();
         let mut earlier = predecessors(&held.given, &self.marker, self.role);
         let Some(replaced) = earlier.pop().filter(|latest| !self.repeats(latest, mark)) else {
             return Ok((stored, None));
@@ -258,37 +252,5 @@ impl Import {
             )
         });
         scaled.chain(assumed).collect()
-    }
-}
-
-/// Returns the text that the state stores for a new mark. `held` is the text of the mark that it replaces.
-fn stored(mark: Mark, max: Marks, level: u16, held: Option<&str>) -> String {
-    if level >= WORTH_LEVEL {
-        return mark.to_string();
-    }
-    let plain = mark.shown(max).unwrap_or_default().to_string();
-    // The state treats identical text as an unchanged mark, but 3 out of 5 differs from an earlier 3 out of 10. A
-    // leading zero makes the text differ.
-    if held == Some(&plain) {
-        format!("0{plain}")
-    } else {
-        plain
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn until_the_upgrade_is_finished_marks_are_stored_as_earlier_coordinators_read_them() {
-        let mark = |text| Mark::parse(text, |_| None).unwrap();
-        let five: Marks = "5".parse().unwrap();
-        assert_eq!(stored(mark("3/10"), five, 5, None), "3/10");
-        assert_eq!(stored(mark("3/5"), five, 4, None), "3");
-        assert_eq!(stored(mark("3/10"), five, 4, None), "1.5");
-        let again = stored(mark("3/5"), five, 4, Some("3"));
-        assert_ne!(again, "3");
-        assert_eq!(again.parse::<Marks>(), "3".parse());
     }
 }

@@ -13,7 +13,7 @@ use qti::marks::NotMarks;
 use serde::Deserialize;
 use state::ScriptId;
 
-use crate::{Remedy, ServiceError, mark::scoring::scripts::ByHand};
+use crate::{Remedy, ServiceError, mark::scripts::ByHand};
 
 const LINES_MAX: usize = 500_000;
 /// The maximum number of errors that are listed. Further errors are only counted.

@@ -7,30 +7,22 @@ use papers::manual::WorthHistory;
 use protocol::ids::{ItemNo, SittingId};
 use state::{GivenMark, MarkerRole, ScriptId, State, WithdrawnMark};
 
-use crate::{Service, blocking, mark::scoring::scripts::KeyVersions, query::CANDIDATES_AT_ONCE};
+use crate::{Service, blocking, mark::scripts::KeyVersions, query::CANDIDATES_AT_ONCE};
 
 /// The key by which scripts are ordered and paged.
 type ScriptPosition = (ItemNo, ScriptId);
 
 type Worths = BTreeMap<ItemNo, WorthHistory>;
 
-#[derive(Debug, Clone, Copy)]
-pub(crate) enum Withdrawn {
-    Listed,
-    LeftOut,
-}
-
 /// Streams the table as CSV, ordered by item, script and time.
-pub(crate) fn history(service: Service, sitting: SittingId, withdrawn: Withdrawn) -> Download {
+pub(crate) fn history(service: Service, sitting: SittingId) -> Download {
     let versions = service.centre.read(|state| KeyVersions::of(state, sitting));
     let worths = versions.worths(&service.cluster_key);
     let mut next = Some((ItemNo(0), ScriptId(0)));
     let pages = iter::from_fn(move || {
         let from = next?;
         let rows;
-        (rows, next) = service
-            .centre
-            .read(|state| page(state, sitting, &worths, withdrawn, from));
+        (rows, next) = service.centre.read(|state| page(state, sitting, &worths, from));
         Some(Ok(rows))
     });
     blocking::table(MARKS.header(), pages)
@@ -40,7 +32,6 @@ fn page(
     state: &State,
     sitting: SittingId,
     worths: &Worths,
-    withdrawn: Withdrawn,
     from: ScriptPosition,
 ) -> (Vec<Vec<String>>, Option<ScriptPosition>) {
     let mut rows = Vec::new();
@@ -49,10 +40,7 @@ fn page(
         if count == CANDIDATES_AT_ONCE {
             return (rows, Some((item, script)));
         }
-        let withdrawn = match withdrawn {
-            Withdrawn::Listed => state.withdrawn_marks(sitting, item, script),
-            Withdrawn::LeftOut => &[],
-        };
+        let withdrawn = state.withdrawn_marks(sitting, item, script);
         let mut all: Vec<_> = held.given.iter().map(|given| (given, None)).collect();
         for one in withdrawn {
             let place = all.partition_point(|(given, _)| given.at <= one.given.at);

@@ -9,7 +9,7 @@ use super::{by_hand, is_open_to, known_as, not_by_hand, revision};
 use crate::{
     Caller, Handler, Service, ServiceError, blocking,
     lookup::known_sitting,
-    mark::scoring::scripts::{self, ByHand, Script, Scripts},
+    mark::scripts::{self, ByHand, Script, Scripts},
     query::policy_of,
     verdicts,
 };

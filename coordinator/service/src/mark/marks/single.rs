@@ -17,7 +17,7 @@ use super::{by_hand, is_open_to, known_as, not_by_hand, revision, scripts::shown
 use crate::{
     Caller, Handler, Service, ServiceError, blocking,
     lookup::known_sitting,
-    mark::scoring::scripts::{ByHand, Scripts, role},
+    mark::scripts::{ByHand, Scripts, role},
     query::policy_of,
     verdicts,
 };

@@ -18,7 +18,7 @@ use super::{
 };
 use crate::{
     Caller, Handler, Service, ServiceError, access::approvals::countersign, blocking,
-    lookup::unknown_sitting, mark::scoring::scripts,
+    lookup::unknown_sitting, mark::scripts,
 };
 
 impl Handler for ImportMarks {

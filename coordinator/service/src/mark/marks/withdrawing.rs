@@ -14,7 +14,7 @@ use state::{Command, GivenMark, Outcome, ScriptId, ScriptMarks, bounds::MARKS_PE
 use super::{by_hand, file, known_as, marker_names, not_by_hand, predecessors};
 use crate::{
     Caller, Handler, Service, ServiceError, access::approvals::countersign, lookup::known_sitting,
-    mark::scoring::scripts::ByHand,
+    mark::scripts::ByHand,
 };
 
 /// The marks to withdraw, as read from the imported file. `None` selects all of the marker's marks.

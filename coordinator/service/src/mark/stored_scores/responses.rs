@@ -12,10 +12,10 @@ use protocol::{
 };
 use state::ScoreSetKey;
 
-use super::response_cell;
+use super::pages::pages;
 use crate::{
     Service, ServiceError, blocking,
-    mark::scoring::{score_pages, scorer, scripts::Scripts},
+    mark::{response_cell, scripts::Scripts, sitting_key},
 };
 
 /// The number of candidates per page. With 1,000 items each, a page has a few megabytes.
@@ -34,17 +34,11 @@ impl ScoreCells {
 }
 
 /// Streams the table as CSV, with a row for each candidate and item, whether or not it was answered.
-pub(super) async fn csv(service: &Service, set: ScoreSetKey) -> Result<Download, ServiceError> {
-    let (key, _) = scorer::answer_key(
-        &service.centre,
-        &service.cluster_key,
-        set.sitting,
-        Some(set.key_version),
-    )?;
+pub(crate) async fn csv(service: &Service, set: ScoreSetKey) -> Result<Download, ServiceError> {
+    let key = sitting_key::open(service, set.sitting, Some(set.key_version))?;
     let attempts = Arc::new(service.centre.load_counted(set.sitting).await?);
-    let warnings = service.score_warnings(set).await?;
     let scripts = Scripts::new(&attempts, &service.cluster_key, &key);
-    let pages = score_pages::pages(&service.centre, set, CANDIDATES)?;
+    let pages = pages(&service.centre, set, CANDIDATES)?;
     let chunks = pages.map(move |scores| {
         let (mut csv, mut cells) = (Writer::default(), ScoreCells::default());
         for row in &scores {
@@ -73,7 +67,7 @@ pub(super) async fn csv(service: &Service, set: ScoreSetKey) -> Result<Download,
         }
         Ok(csv.finish()?)
     });
-    Ok(blocking::csv(RESPONSES.header(), chunks).with_warnings(set.sitting, &warnings))
+    Ok(blocking::csv(RESPONSES.header(), chunks))
 }
 
 /// Writes the columns `response` to `script` of a row of [`RESPONSES`].

@@ -19,13 +19,20 @@ pub(crate) fn chosen(
     query: SetQuery,
 ) -> Result<ScoreSetKey, ServiceError> {
     let found = service.centre.read(|state| find(state, sitting, query));
-    found.ok_or_else(|| match query.key_version {
-        None => ServiceError::conflict(format!("sitting {sitting} is not scored yet"))
-            .remedy(Remedy::Score(sitting)),
-        Some(version) => ServiceError::conflict(format!(
-            "sitting {sitting} has no finished scores by answer key version {version}"
-        ))
-        .remedy(Remedy::ListScoreSets(sitting)),
+    found.ok_or_else(|| {
+        let (exam, has_scores) = service.centre.read(|state| {
+            let exam = state
+                .sitting(sitting)
+                .and_then(|one| one.exam_name().map(str::to_owned));
+            (exam, state.current_scores(sitting).is_some())
+        });
+        if has_scores {
+            return ServiceError::conflict(format!(
+                "sitting {sitting} has no stored scores with that key version and rule for late answers"
+            ));
+        }
+        ServiceError::conflict(format!("sitting {sitting} has no stored scores"))
+            .remedy(exam.map_or(Remedy::Adopt(sitting), Remedy::SeeExamResults))
     })
 }
 

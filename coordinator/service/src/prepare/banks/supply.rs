@@ -104,7 +104,6 @@ pub(super) async fn preview(
     sources: &BTreeSet<PaperRef>,
     blueprint: &Blueprint,
 ) -> Result<DrawPreview, ServiceError> {
-    service.require_level(11, "drawing papers")?;
     service.centre.read(|state| {
         pools::check_takes(state, owner, sources)?;
         Ok::<_, ServiceError>(state.check_paper_draw(sources, blueprint)?)

@@ -12,7 +12,7 @@ use protocol::{
     sitting::Sitting,
     time::Instant,
 };
-use state::{Group, State, Terms};
+use state::{State, Terms};
 
 use crate::query::{halls, shortfalls};
 
@@ -44,17 +44,13 @@ pub(super) fn latest_opened(state: &State, id: CandidateId, now: Instant) -> Opt
 }
 
 /// Returns the sittings that are or were assigned to the candidate, and those that they began, or may have begun,
-/// before the roster changed.
+/// before they were removed or moved.
 fn sittings(state: &State, id: CandidateId) -> Vec<&Sitting> {
     let begun: Vec<SittingId> = state.begun(id).map(|(sitting, _)| sitting.id).collect();
     let may_have_begun = |sitting: &Sitting| {
         let is_evicted = state.attempts_of(sitting.id).is_none();
-        let terms = terms(state, id, sitting);
-        let removal = state
-            .removal(id)
-            .filter(|removal| (terms.opens()..=terms.closes()).contains(&removal.at));
-        is_evicted
-            && removal.is_some_and(|removal| terms.includes(id, Group::Batch(&removal.candidate.batch)))
+        let removed = state.entrant(sitting.exam(), id).filter(|one| one.is_removed);
+        is_evicted && removed.is_some_and(|one| terms(state, id, sitting).includes(id, one.group))
     };
     let is_meant = |sitting: &Sitting| {
         let terms = terms(state, id, sitting);

@@ -1,4 +1,4 @@
-//! Matches search text against candidates. A roster may have `पाटील` where a clerk types `Patil`, so names are also
+//! Matches search text against candidates. A list may have `पाटील` where a clerk types `Patil`, so names are also
 //! compared by a phonetic key. That errs towards too many matches, so such matches rank last.
 
 use std::{cell::RefCell, collections::HashMap};

@@ -2,12 +2,7 @@
 
 use ops_api::prepare::cards::CardRow;
 use papers::cards::{AdmitCard, CardExam, CardTimes};
-use protocol::{
-    exam::ExamId,
-    ids::{CandidateId, SittingId},
-    sitting::Sitting,
-    time::Instant,
-};
+use protocol::{exam::ExamId, ids::CandidateId, sitting::Sitting, time::Instant};
 use state::{
     Entrant, State, Terms,
     exam::{Slot, Timetable},
@@ -21,8 +16,6 @@ const MS_PER_MINUTE: i64 = 60_000;
 pub(super) struct Reader<'a> {
     state: &'a State,
     timetable: Timetable,
-    /// The sitting by batch that the cards are for. If it is `None`, the cards list each person's exams.
-    by_batch: Option<&'a Sitting>,
     /// The exams' resits, which the timetable does not include.
     resits: Vec<&'a Sitting>,
     /// The exams with several sittings, whose cards also name the sitting.
@@ -30,7 +23,7 @@ pub(super) struct Reader<'a> {
     now: Instant,
 }
 
-/// One exam or sitting listed on an admit card.
+/// One exam listed on an admit card.
 pub(super) struct Entry<'a> {
     pub(super) entrant: Entrant<'a>,
     /// The times and paper of the candidate's sitting at their site, or `None` while they have no sitting in that exam.
@@ -38,22 +31,16 @@ pub(super) struct Entry<'a> {
 }
 
 impl<'a> Reader<'a> {
-    pub(super) fn new(
-        state: &'a State,
-        sitting: Option<SittingId>,
-        now: Instant,
-    ) -> Result<Self, ServiceError> {
-        let sitting = sitting.map(|id| state.original_of(id)).transpose()?;
+    pub(super) fn new(state: &'a State, now: Instant) -> Self {
         let is_resit = |sitting: &&Sitting| {
             sitting.exam().is_some()
                 && state
                     .replacement(sitting.id)
                     .is_some_and(|one| one.candidates().is_some())
         };
-        Ok(Self {
+        Self {
             state,
             timetable: state.timetable(),
-            by_batch: sitting.filter(|sitting| sitting.exam().is_none()),
             resits: state.sittings().filter(is_resit).collect(),
             in_shifts: state
                 .exams()
@@ -62,18 +49,11 @@ impl<'a> Reader<'a> {
                 .filter(|exam| state.originals_in(*exam).nth(1).is_some())
                 .collect(),
             now,
-        })
+        }
     }
 
     /// Returns the entries of a candidate's card, earliest first.
     pub(super) fn entries(&self, id: CandidateId) -> Vec<Entry<'a>> {
-        if let Some(sitting) = self.by_batch {
-            let entrant = self.state.entrant(None, id).filter(|one| !one.is_removed);
-            return entrant
-                .and_then(|one| self.entry(sitting, one))
-                .into_iter()
-                .collect();
-        }
         let mut entries: Vec<_> = self
             .state
             .exams_of(id)
@@ -145,12 +125,7 @@ impl<'a> Reader<'a> {
                 state.card_fingerprint(&self.timetable, (*exam, id), &row.registration, code_hash),
             ))
         };
-        let exams = if self.by_batch.is_some() {
-            &[]
-        } else {
-            state.exams_of(id)
-        };
-        exams.iter().filter_map(of_exam).collect()
+        state.exams_of(id).iter().filter_map(of_exam).collect()
     }
 
     pub(super) fn is_outdated(&self, id: CandidateId, entries: &[Entry<'_>]) -> bool {
@@ -167,7 +142,6 @@ impl<'a> Reader<'a> {
         let mut card = AdmitCard::default();
         card.number = id.0;
         card.zone = (!state.zone().is_india()).then(|| state.zone().to_string());
-        card.opens_portal = self.by_batch.is_none();
         card.name = first.map_or_default(|one| one.name.to_owned());
         card.board = self.board(first.and_then(|one| one.group.exam()));
         if entries.iter().any(|entry| entry.terms.is_some()) {
@@ -192,7 +166,7 @@ impl<'a> Reader<'a> {
         })
     }
 
-    /// Returns the board's name for a card. A sitting by batch uses the default name that a new exam would get.
+    /// Returns the board's name for a card, or the default name for somebody who is in no exam.
     fn board(&self, exam: Option<ExamId>) -> String {
         let exam = exam.and_then(|exam| self.state.exam(exam));
         exam.map_or_else(
@@ -213,12 +187,6 @@ impl<'a> Reader<'a> {
                 shown.application.clone_from(&row.registration.application);
                 shown.roll.clone_from(&row.registration.roll);
             }
-        } else {
-            shown.title = self.by_batch.map_or_default(|sitting| sitting.title.clone());
-            one.roll.clone_into(&mut shown.roll);
-            shown.batch = state
-                .roster_entry(one.id)
-                .map_or_default(|held| held.batch.clone());
         }
         let choices = state.choices_of(one);
         shown.medium.clone_from(&choices.medium);

@@ -45,7 +45,7 @@ pub(super) fn make(service: &Service, selection: &CardSelection) -> Result<CardP
     );
     for some in people.chunks(CARDS_READ_MAX) {
         service.centre.read(|state| {
-            let reader = Reader::new(state, wanted.sitting, now)?;
+            let reader = Reader::new(state, now);
             for id in some {
                 let entries = reader.entries(*id);
                 let mut selected = entries.iter().filter(|entry| wanted.selects(entry)).peekable();
@@ -110,9 +110,9 @@ impl Wanted {
             ));
         }
         let sitting = selection.sitting.map(|id| state.original_of(id)).transpose()?;
-        if selection.outdated && sitting.is_some_and(|sitting| sitting.exam().is_none()) {
+        if sitting.is_some_and(|sitting| sitting.exam().is_none()) {
             return Err(ServiceError::bad_request(
-                "which cards are outdated is known for exams, and not for a sitting by batch",
+                "a sitting by batch cannot be held, so it has no admit cards; plan the sitting in an exam",
             ));
         }
         let exams = selection

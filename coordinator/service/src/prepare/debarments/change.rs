@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use exams::{Debarment, PersonKey};
-use import::{ERRORS_MAX, mapping::ColumnMapping, roster::people};
+use import::{ERRORS_MAX, lists::people, mapping::ColumnMapping};
 use ops_api::{
     Decided,
     prepare::debarments::{DebarmentChange, DebarmentPreview, ImportDebarments, Lifting},
@@ -35,7 +35,6 @@ pub(super) struct Change {
 
 impl Change {
     pub(super) fn asked(service: &Service, asked: DebarmentChange) -> Result<Self, ServiceError> {
-        service.require_level(10, "debarring")?;
         let given = match asked {
             DebarmentChange::Lift(asked) => return Self::lifting(service, asked),
             DebarmentChange::Add(given) => given,
@@ -61,7 +60,6 @@ impl Change {
     }
 
     pub(super) fn of_file(service: &Service, file: ImportDebarments) -> Result<Self, ServiceError> {
-        service.require_level(10, "debarring")?;
         let [columns, until, reason] =
             [file.columns, file.until, file.reason].map(|text| text.unwrap_or_default().trim().to_owned());
         let columns: ColumnMapping = columns

@@ -167,7 +167,7 @@ fn exams(
             return state.registered(exam.id(), id).map(|_| vec![exam.clone()]).ok_or_else(lacks);
         }
         let is_own = |exam: &ExamId| caller.examiner().is_none_or(|own| state.runs_test(own, *exam));
-        let mut current = current_exams(state, id, service.now());
+        let mut current = current_exams(state, id, service.now())?;
         current.retain(is_own);
         // A new access code is allowed even when all exams are over, because the code still opens the candidate's
         // records on the portal.
@@ -179,7 +179,7 @@ fn exams(
         }
         let all: Vec<Exam> = current.into_iter().filter_map(|exam| state.exam(exam).cloned()).collect();
         let is_of_one = patch.sitting.is_some() || patch.electives.is_some() || patch.seat.is_some() || patch.hall.is_some();
-        if all.is_empty() && state.roster_entry(id).is_none() {
+        if all.is_empty() {
             return Err(Rejection::UnknownCandidate(id).into());
         }
         if all.len() > 1 && is_of_one {

@@ -1,7 +1,6 @@
 //! Stores the board's mappings for unknown words in applicant lists, such as another spelling of a district, so that an
 //! import asks about each word only once.
 
-use exams::Topic;
 use ops_api::prepare::registrations::{ListMeanings, SaveMeanings};
 use state::exam::ExamCommand;
 
@@ -11,21 +10,13 @@ use crate::{Caller, Handler, Service, ServiceError};
 impl Handler for ListMeanings {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         let mut all: Vec<_> = service.centre.read(|state| state.meanings().cloned().collect());
-        all.retain(|one| self.all || one.topic <= Topic::Electives);
         all.sort_by(|a, b| (a.topic, &a.exam, &a.value).cmp(&(b.topic, &b.exam, &b.value)));
         Ok(all)
     }
 }
 
 impl Handler for SaveMeanings {
-    async fn run(mut self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        // Until an upgrade is finished, mappings for topics that the old version lacks are used by the import but not
-        // stored.
-        let level = service
-            .centre
-            .read(state::State::level)
-            .max(Topic::District.level());
-        self.body.retain(|one| one.topic.level() <= level);
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let Some(last) = self.body.last().cloned() else {
             return Ok(());
         };

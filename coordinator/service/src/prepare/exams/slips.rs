@@ -21,10 +21,7 @@ use crate::{Caller, Handler, Service, ServiceError, blocking, lookup, prepare::s
 impl Handler for RenewSlip {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let candidate = self.candidate;
-        if service
-            .centre
-            .read(|state| state.level() < 11 || state.first_slip(candidate).is_none())
-        {
+        if service.centre.read(|state| state.first_slip(candidate).is_none()) {
             return Ok(None);
         }
         let before = service

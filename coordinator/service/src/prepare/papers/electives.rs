@@ -1,5 +1,5 @@
 //! Checks the electives of a sitting's candidates against its paper. This happens when the sitting is planned and
-//! repeatedly afterwards, because rosters and papers change.
+//! repeatedly afterwards, because registrations and papers change.
 
 use std::collections::BTreeMap;
 
@@ -15,7 +15,7 @@ use rust_decimal::Decimal;
 use super::answer_key;
 use crate::{Service, ServiceError};
 
-/// The maximum number of unknown electives that are reported. A roster with more has an underlying fault, which the
+/// The maximum number of unknown electives that are reported. A list with more has an underlying fault, which the
 /// first ones already show.
 const UNKNOWN_NAMED_MAX: usize = 10;
 
@@ -89,7 +89,7 @@ pub(crate) async fn alarms(service: &Service) -> Vec<Alarm> {
     alarms
 }
 
-/// Returns the answer key's first version. Later corrections may drop items and so change the maxima, which no roster
+/// Returns the answer key's first version. Later corrections may drop items and so change the maxima, which no list
 /// could fix.
 fn first_key(service: &Service, paper: PaperRef) -> Result<AnswerKey, ServiceError> {
     answer_key::of_version(service, paper, KeyVersion(1))

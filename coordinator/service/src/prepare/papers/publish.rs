@@ -35,7 +35,7 @@ use protocol::{
     paper::Paper,
 };
 use state::{
-    Command, Outcome, Rejection, State, SubjectCommand,
+    Command, Outcome, Rejection, SubjectCommand,
     banks::BankCommand,
     examiners::{ExaminerCommand, Side},
     languages::LanguageCommand,
@@ -47,7 +47,7 @@ use super::{
     sides,
     tags::{self, Notes},
 };
-use crate::{Caller, Handler, Remedy, Service, ServiceError, blocking, query};
+use crate::{Caller, Handler, Service, ServiceError, blocking, query};
 
 /// The maximum number of attempts to publish a paper. Another coordinator may take the next number between the lookup
 /// and the proposal, and the paper is then sealed again.
@@ -137,7 +137,6 @@ pub(crate) async fn import(
     let (mut warnings, parts, skipped) = blocking::run(read).await??;
     let (count, mut sealed) = (parts.len(), Vec::new());
     if count > 1 {
-        service.require_level(11, "a file of more than 1,000 questions")?;
         if version_of.is_some() {
             return Err(ServiceError::bad_request(
                 "a file of more than 1,000 questions is a bank, and cannot be a version of a paper",
@@ -305,14 +304,6 @@ pub(crate) async fn publish(
     (texts, keys): (Paper, KeySet),
     sealing: &Sealing,
 ) -> Result<PaperRef, ServiceError> {
-    let electives = &keys.common.electives;
-    if service
-        .centre
-        .read(|state| texts.items.len() > state.items_max() || !(electives.is_empty() || state.keeps_seats()))
-    {
-        let why = "electives, and more than 500 questions, are possible once the upgrade of the main server is finished";
-        return Err(ServiceError::conflict(why).remedy(Remedy::FinishUpgrade));
-    }
     let side = service
         .centre
         .read(|state| sides::of_new(state, caller, sealing.version_of, sealing.side))?;
@@ -392,12 +383,10 @@ async fn note_for_nodes(
             .propose(caller, Command::SetElectives(blob, electives.clone()))
             .await?;
     }
-    if service.centre.read(State::level) >= 10 {
-        let note = LanguageCommand::Note(blob, texts.languages.clone());
-        service
-            .propose(caller, Command::Subject(SubjectCommand::Languages(note)))
-            .await?;
-    }
+    let note = LanguageCommand::Note(blob, texts.languages.clone());
+    service
+        .propose(caller, Command::Subject(SubjectCommand::Languages(note)))
+        .await?;
     Ok(())
 }
 

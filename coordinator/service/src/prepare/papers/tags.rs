@@ -21,7 +21,7 @@ use protocol::{
 };
 use serde::{Deserialize, Serialize};
 use state::{
-    Command, State, SubjectCommand,
+    Command, SubjectCommand,
     banks::{BankCommand, WRAPPED_BYTES_MAX},
 };
 
@@ -143,7 +143,7 @@ pub(super) async fn store(
     notes: Notes,
 ) -> Result<(), ServiceError> {
     let is_empty = notes.tags.values().all(Tags::is_empty) && notes.explanations.is_empty();
-    if is_empty || service.centre.read(State::level) < 11 {
+    if is_empty {
         return Ok(());
     }
     let bytes = blocking::run(move || notes.encode())

@@ -128,14 +128,12 @@ impl Handler for ComparePaper {
             })?
             .imported;
         // The comparison could confirm a guess at the answer key, so it is audited and rate-limited.
-        if service.centre.read(State::has_exams) {
-            service
-                .propose(
-                    &caller,
-                    Command::Subject(SubjectCommand::Keys(KeyCommand::Compare(paper))),
-                )
-                .await?;
-        }
+        service
+            .propose(
+                &caller,
+                Command::Subject(SubjectCommand::Keys(KeyCommand::Compare(paper))),
+            )
+            .await?;
         let work = move || {
             let sealed = publish::opened(&service, paper)?;
             let version = service.centre.read(|state| Some(state.paper(paper)?.key_version));

@@ -11,7 +11,6 @@ use protocol::{
 };
 use state::{Group, State};
 
-use super::shared_seats;
 use crate::{
     Service, ServiceError, blocking,
     prepare::{
@@ -42,14 +41,12 @@ pub(super) async fn of(
         .inspect_err(|error| tracing::warn!(%error, paper = %plan.paper, "mediums are not checked"))
         .ok();
     let mut warnings = Vec::new();
-    if plan.exam_name().is_some() {
-        for paper in [plan.paper].into_iter().chain(reserve) {
-            warnings.extend(
-                repeats::of_paper(service, paper)
-                    .await?
-                    .map(PlanWarning::RepeatedQuestions),
-            );
-        }
+    for paper in [plan.paper].into_iter().chain(reserve) {
+        warnings.extend(
+            repeats::of_paper(service, paper)
+                .await?
+                .map(PlanWarning::RepeatedQuestions),
+        );
     }
     let service = service.clone();
     blocking::run(move || {
@@ -63,13 +60,7 @@ pub(super) async fn of(
         if let Some(languages) = languages {
             warnings.extend(missing_mediums(&service, &plan, &languages));
         }
-        if plan.exam_name().is_some() {
-            warnings.extend(service.centre.read(|state| needs_allotment(state, &plan)));
-        } else {
-            // In an exam these overlaps are refused, so only sittings by batch need the warnings.
-            warnings.extend(service.centre.read(|state| extra_time_overlaps(state, &plan)));
-            warnings.extend(shared_seats::of_plan(&service, &plan));
-        }
+        warnings.extend(service.centre.read(|state| needs_allotment(state, &plan)));
         Ok(warnings)
     })
     .await?
@@ -106,7 +97,7 @@ fn surroundings(state: &State, plan: &Sitting, now: Instant) -> Vec<PlanWarning>
     {
         warnings.push(PlanWarning::PaperKnown);
     }
-    let unserved = plan.districts.iter().filter(|id| lacks_nodes(state, plan, **id));
+    let unserved = plan.districts.iter().filter(|id| lacks_nodes(state, **id));
     let districts: Vec<String> = unserved.map(|id| query::district_name(state, *id)).collect();
     if !districts.is_empty() {
         warnings.push(PlanWarning::NoNode { districts });
@@ -114,13 +105,11 @@ fn surroundings(state: &State, plan: &Sitting, now: Instant) -> Vec<PlanWarning>
     warnings
 }
 
-/// Returns whether no node has joined in a district. In an exam, venues' own nodes count too; candidates left without a
+/// Returns whether no node has joined in a district. Venues' own nodes count too; candidates left without a
 /// node appear in the readiness report once seats are assigned.
-fn lacks_nodes(state: &State, plan: &Sitting, district: DistrictId) -> bool {
-    let sites = state
+fn lacks_nodes(state: &State, district: DistrictId) -> bool {
+    state
         .sites_in(district)
-        .filter(|site| site.venue.is_none() || plan.exam().is_some());
-    sites
         .flat_map(|site| state.nodes_at(site))
         .all(|(_, node)| node.contact.is_none())
 }
@@ -168,45 +157,6 @@ fn needs_allotment(state: &State, plan: &Sitting) -> Option<PlanWarning> {
         .filter(|cohort| cohort.group == Group::Exam(exam, None) && several.contains(&cohort.district));
     let candidates = without.map(|cohort| cohort.size() as u64).sum();
     (candidates > 0).then_some(PlanWarning::NeedsAllotment { candidates })
-}
-
-/// Warns about candidates whose extra time makes `plan` overlap another of their sittings. Sittings that overlap even
-/// without extra time are refused elsewhere.
-fn extra_time_overlaps(state: &State, plan: &Sitting) -> Vec<PlanWarning> {
-    let mut found = BTreeMap::<_, Vec<CandidateId>>::new();
-    for own in state.all_terms(plan) {
-        let near = state.terms_in(own.district).filter(|other| {
-            other.original != own.original
-                && other.takes_place()
-                && other.shift().stay(1000).overlaps(own.shift().stay(1000))
-        });
-        for other in near.filter(|other| !other.shift().stay(0).overlaps(own.shift().stay(0))) {
-            let overlaps = |id: &CandidateId| {
-                let both = state.entrant(None, *id).zip(state.entrant(other.exam, *id));
-                both.is_some_and(|(here, there)| {
-                    !there.is_removed
-                        && there.district == other.district
-                        && other.includes(*id, there.group)
-                        && own
-                            .shift()
-                            .stay(here.extra_permille)
-                            .overlaps(other.shift().stay(there.extra_permille))
-                })
-            };
-            found
-                .entry(query::label(state, other.planned))
-                .or_default()
-                .extend(state.members(&own).into_iter().filter(overlaps));
-        }
-    }
-    found.retain(|_, candidates| !candidates.is_empty());
-    found
-        .into_iter()
-        .map(|(other, all)| PlanWarning::ExtraTimeOverlaps {
-            other,
-            candidates: all.into(),
-        })
-        .collect()
 }
 
 #[cfg(test)]

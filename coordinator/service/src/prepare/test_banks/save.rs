@@ -11,7 +11,6 @@ use protocol::ids::PaperRef;
 use state::{
     Act, Command, SubjectCommand,
     examiners::Side,
-    rulings::RULINGS_LEVEL,
     test_banks::{BankFile, TestBankCommand},
 };
 
@@ -24,7 +23,6 @@ use crate::{
 
 impl Handler for SaveBank {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        service.require_level(RULINGS_LEVEL, "a bank for tests")?;
         let _turn = if self.confirmed {
             Some(service.caches.saving_bank.lock().await)
         } else {

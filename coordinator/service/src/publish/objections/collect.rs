@@ -3,10 +3,7 @@
 use ops_api::publish::objections::{ImportObjections, ObjectionsImported};
 use portal_format::{objections::ListEntry, wire::Page};
 use protocol::{exam::ExamId, ids::CandidateId};
-use state::{
-    State,
-    portal::{OBJECTIONS_PER_COMMAND_MAX, PortalCommand},
-};
+use state::portal::{OBJECTIONS_PER_COMMAND_MAX, PortalCommand};
 
 use super::command;
 use crate::{Caller, Handler, Service, ServiceError, blocking, lookup};
@@ -38,10 +35,9 @@ pub(crate) async fn collect(
         return Ok(counts);
     }
     service.has_room()?;
-    let is_upgraded = service.centre.read(State::takes_sheet_objections);
     let (mut whole, mut awaiting) = (Vec::new(), Vec::new());
     for (id, entry) in new {
-        if is_upgraded && entry.awaited().is_some() {
+        if entry.awaited().is_some() {
             awaiting.push((id, entry.objection));
         } else {
             whole.push((id, entry.objection));

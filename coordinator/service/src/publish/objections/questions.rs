@@ -7,7 +7,7 @@ use exams::portal::{Objection, Question, QuestionAnswer};
 use ops_api::{
     Document,
     download::CSV,
-    mark::stored_scores::AnalyseItems,
+    mark::analysis::AnalyseItems,
     publish::objections::{
         AnswerQuestion, ExportCorrection, ListObjectedQuestions, MediumObjections, ObjectedQuestion,
         QuestionText,
@@ -153,7 +153,6 @@ async fn analysis(
         let request = AnalyseItems {
             sitting,
             key_version: Some(version.0),
-            count_late: None,
             item: None,
         };
         let mut reports = request.run(service.clone(), caller.clone()).await?.items;

@@ -180,7 +180,7 @@ fn write_board(service: &Service, out: impl Write) -> Result<(), ServiceError> {
         notices: held.notices,
         zones: service.centre.read(|state| state.zone_history().to_vec()),
         exam_servers: service.centre.read(State::listed_exam_servers),
-        takes_sheet_objections: service.centre.read(State::takes_sheet_objections),
+        takes_sheet_objections: true,
         objections_url: held
             .portals
             .into_iter()

@@ -41,7 +41,6 @@ impl Handler for GiveAdjustment {
 
 /// Resolves the candidates that a request names, and returns the order to store. Call it on a blocking thread.
 fn resolved(service: &Service, exam: ExamId, new: NewAdjustment) -> Result<Adjustment, ServiceError> {
-    service.require_level(10, "an annulment or an award")?;
     let effect = match new.effect {
         NewEffect::Annul(new) => annulment::resolved(service, exam, new)?,
         NewEffect::Award(new) => award(&ExamPeople::of(service, exam)?, new)?,

@@ -23,8 +23,7 @@ use state::{
 
 use super::{sheets::Sheets, stored};
 use crate::{
-    Service, ServiceError, lookup, mark::scoring::scripts::Scripts, prepare::questions,
-    query::CANDIDATES_AT_ONCE,
+    Service, ServiceError, lookup, mark::scripts::Scripts, prepare::questions, query::CANDIDATES_AT_ONCE,
 };
 
 type Rulings = BTreeMap<(CandidateId, SittingId, ItemNo), Ruling>;

@@ -23,8 +23,6 @@ impl<'a> ExamPeople<'a> {
         let sheets = if service.centre.read(|state| state.editions(exam).next().is_some()) {
             Some(Sheets::load(service, exam, None)?)
         } else {
-            // Publication format 1 cannot express that an order predates the closing.
-            service.require_level(10, "an order before the closing")?;
             None
         };
         Ok(Self {

@@ -27,7 +27,7 @@ impl Handler for PreviewOrder {
         on_exam(&service, &self.exam, move |service, exam| {
             let order = resolved(service, exam, self.body.clone())?;
             let cases = cases_to_name(service, exam, &order);
-            let mut found = preview(service, exam, order, cases.as_ref())?;
+            let mut found = preview(service, exam, order, Some(&cases))?;
             other_exams::include(service, &mut found.other_exams, &self.body.also)?;
             Ok(found)
         })
@@ -40,7 +40,7 @@ impl Handler for GiveOrder {
         let commands = on_exam(&service, &self.exam, move |service, exam| {
             let order = resolved(service, exam, self.body.clone())?;
             let cases = cases_to_name(service, exam, &order);
-            let mut found = preview(service, exam, order.clone(), cases.as_ref())?;
+            let mut found = preview(service, exam, order.clone(), Some(&cases))?;
             // An order that changes no status is still allowed if it decides an open case, such as a report of
             // cheating. If a case is reported after its candidate was withheld, deciding it needs the same order again.
             let ends_case = found.cases.iter().any(|one| one.was_open && one.is_decided);
@@ -59,9 +59,9 @@ impl Handler for GiveOrder {
                     ..order.clone()
                 };
                 let cases = cases_to_name(service, exam, &order);
-                others.push((other.exam, command(exam, order, cases)));
+                others.push((other.exam, ResultCommand::OrderWithCases(exam, order, cases)));
             }
-            Ok((command(exam, order, cases), others))
+            Ok((ResultCommand::OrderWithCases(exam, order, cases), others))
         });
         let (own, others) = commands.await?;
         let mut decided = approvals::decide(&service, &caller, act(own)).await?;
@@ -73,16 +73,12 @@ impl Handler for GiveOrder {
     }
 }
 
-fn command(exam: ExamId, order: Order, cases: Option<BTreeSet<CaseId>>) -> ResultCommand {
-    match cases {
-        Some(cases) => ResultCommand::OrderWithCases(exam, order, cases),
-        None => ResultCommand::Order(exam, order),
-    }
-}
-
-fn cases_to_name(service: &Service, exam: ExamId, order: &Order) -> Option<BTreeSet<CaseId>> {
+fn cases_to_name(service: &Service, exam: ExamId, order: &Order) -> BTreeSet<CaseId> {
     let now = service.now();
-    service.centre.read(|state| state.cases_to_name(exam, order, now))
+    service
+        .centre
+        .read(|state| state.cases_to_name(exam, order, now))
+        .unwrap_or_default()
 }
 
 /// Resolves the candidates of a new order. Refuses unknown numbers, and the reinstatement of somebody who was never

@@ -33,7 +33,7 @@ impl Handler for ListRules {
 
 impl Handler for PreviewRules {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
-        let rules = checked(&service, self.body)?;
+        let rules = checked(self.body)?;
         on_exam(&service, &self.exam, move |service, exam| {
             preview(service, exam, completed(service, exam, rules)?)
         })
@@ -43,7 +43,7 @@ impl Handler for PreviewRules {
 
 impl Handler for SetRules {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        let rules = checked(&service, self.body)?;
+        let rules = checked(self.body)?;
         let command = on_exam(&service, &self.exam, move |service, exam| {
             let rules = completed(service, exam, rules)?;
             check_scale(service, exam, &rules)?;
@@ -59,16 +59,7 @@ impl Handler for SetRules {
     }
 }
 
-fn checked(service: &Service, rules: Rules) -> Result<Rules, ServiceError> {
-    if rules.needs_format_2() {
-        service.require_level(10, "a tie-break by wrong answers or by number")?;
-    }
-    if rules.needs_format_3() {
-        service.require_level(11, "a new normalisation, or keeping a differing key,")?;
-    }
-    if !rules.scale.is_empty() {
-        service.require_level(12, "declaring the scale")?;
-    }
+fn checked(rules: Rules) -> Result<Rules, ServiceError> {
     rules
         .check()
         .map(|()| rules)

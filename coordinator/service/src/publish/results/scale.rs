@@ -8,7 +8,7 @@ use results::{
     Inputs, fixing,
     normalisation::{Method, Normalisation},
 };
-use state::{State, shifts::ScaleMethod};
+use state::shifts::ScaleMethod;
 
 use super::{
     sheets::{Fixed, Sheets},
@@ -28,7 +28,7 @@ pub(super) fn add(
     inputs: &mut Inputs,
 ) -> Result<(), ServiceError> {
     let signed = sheets.editions[0].manifest.scale.is_some();
-    if !(signed || inputs.has_several_papers()) || !service.centre.read(State::has_shifts) {
+    if !(signed || inputs.has_several_papers()) {
         return Ok(());
     }
     // Prefer the published normalisation, because a restored centre may have lost the record of the draw.

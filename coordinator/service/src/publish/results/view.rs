@@ -77,14 +77,9 @@ impl View {
         let districts = &self.sheets.manifest().districts;
         let mut summary = Summary::new(&self.sheets.table, &self.results, &self.inputs, districts);
         summary.differing_keys = differing_keys::find(service, &self.inputs, &self.results.papers)?;
-        // Until the upgrade is finished, the rules cannot have `keep_keys`, so a key that differs between papers is
-        // only a warning.
-        let (kept, can_decide) = (
-            self.inputs.current_rules().keep_keys,
-            service.centre.read(state::State::has_shifts),
-        );
+        let kept = self.inputs.current_rules().keep_keys;
         for (question, text) in &summary.differing_keys {
-            if can_decide && !kept.contains(question) {
+            if !kept.contains(question) {
                 summary.blockers.push(format!(
                     "a key differs between two papers: {text}; correct one key, or say in the rules that the key of {question} stands"
                 ));

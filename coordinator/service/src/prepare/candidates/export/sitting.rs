@@ -18,7 +18,7 @@ use state::{Ruling, ScriptId, State};
 use super::CandidateExport;
 use crate::{
     ServiceError,
-    mark::scoring::{scorer, scripts::Scripts},
+    mark::{scripts::Scripts, sitting_key},
     prepare::candidates::exams,
     query, verdicts,
 };
@@ -66,7 +66,7 @@ impl CandidateExport {
         let names = Scripts::new(
             &loaded,
             &service.cluster_key,
-            &scorer::answer_key(&service.centre, &service.cluster_key, sitting, None)?.0,
+            &sitting_key::open(&service, sitting, None)?,
         );
         let key = AttemptKey {
             sitting,

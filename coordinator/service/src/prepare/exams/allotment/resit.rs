@@ -112,7 +112,6 @@ fn draw(
     resit: SittingId,
     asked: &ResitDraw,
 ) -> Result<(Allotment, [Vec<Entry>; 2]), ServiceError> {
-    service.require_level(10, "drawing the seats of a resit")?;
     let (id, now) = (exam.id(), service.now());
     let (mut gathering, named) = service.centre.read(|state| {
         let (sitting, named) = movable(state, exam, resit, now)?;

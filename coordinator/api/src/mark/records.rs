@@ -1,4 +1,4 @@
-//! The JSON bodies for scores, results, merged attempts and the reconciliation.
+//! What the centre has recorded of a sitting: its tables, its merged attempts and their reconciliation.
 
 use protocol::{
     ids::{CandidateId, SittingId},
@@ -6,99 +6,24 @@ use protocol::{
 };
 use serde::{Deserialize, Serialize};
 
-use crate::{MarksChange, ScoreWarning};
+use crate::{Download, ScoreWarning, operation::operations};
 
-/// How a sitting is to be scored.
-#[derive(Debug, Clone, Default, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-#[serde(deny_unknown_fields, default)]
-pub struct ScoreRequest {
-    /// Whether to count responses that came after the deadline.
-    pub count_late: bool,
-}
+operations! {
+    /// Exports one of a sitting's tables.
+    Get "/api/v1/sittings/{sitting}/tables/{table}", Results [Shows("table of results")],
+    ExportTable {
+        sitting: SittingId,
+        /// `events` or `marks`. A sitting with stored scores also has `results` and `responses`.
+        table: String,
+        /// Chooses a set of stored scores by its answer key. The default is the set that was finished last.
+        key_version: Option<u16>,
+        /// Chooses a set of stored scores by whether it counts late answers.
+        count_late: Option<bool>,
+    } => Download as [CSV];
 
-/// The result of scoring a sitting.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-pub struct Scored {
-    /// The sitting that was scored.
-    pub sitting: SittingId,
-    /// The answer key's version.
-    pub key_version: u16,
-    /// The number of attempts that were scored.
-    pub scored: u64,
-    /// The number of scored attempts with items that a person must decide.
-    pub under_review: u64,
-    /// The number of candidates whose total is new or differs from the previous scores. It is 0 at the first scoring.
-    #[serde(default)]
-    pub changed: u64,
-    /// The first 1,000 changed totals, each with its cause.
-    #[serde(default)]
-    pub changes: Vec<MarksChange>,
-    /// The warnings about the new scores.
-    #[serde(default)]
-    pub warnings: Vec<ScoreWarning>,
-    /// The scoring of each reserve (stand-by) paper that a district or venue sat instead. Each is scored by its own
-    /// key.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub reserves: Vec<Scored>,
-}
-
-/// One candidate's result in one set of scores.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-pub struct ResultRow {
-    /// The number on the admit card.
-    pub candidate: CandidateId,
-    /// The roll number at the time of the sitting, unless it was corrected.
-    pub roll: String,
-    /// The name at the time of the sitting, unless it was corrected.
-    pub name: String,
-    /// The name of the candidate's district.
-    pub district: String,
-    /// Total marks as exact decimal text.
-    pub total: String,
-    /// The maximum marks that the candidate could get.
-    pub max: String,
-    /// How many items were answered rightly.
-    pub right: u16,
-    /// How many items were answered wrongly.
-    pub wrong: u16,
-    /// How many items have no response.
-    pub omitted: u16,
-    /// The number of items that a person must decide.
-    pub review: u16,
-    /// The digest of the responses that were scored. It can differ from the receipt's, for example if late answers
-    /// count.
-    pub digest: String,
-    /// The answer key's version.
-    pub key_version: u16,
-    /// Whether late answers count: `in-time-only` or `count-late`.
-    pub policy: String,
-    /// The number of items that were answered partly right.
-    #[serde(default)]
-    pub partial: u16,
-    /// How many of `review` still wait for a person's mark.
-    #[serde(default)]
-    pub unmarked: u16,
-    /// How many items the key leaves out for everybody.
-    #[serde(default)]
-    pub dropped: u16,
-    /// How many items the key makes a bonus.
-    #[serde(default)]
-    pub bonus: u16,
-    /// The marks in each section, as JSON text (`{"Physics":"12"}`). Empty if the paper has no sections.
-    #[serde(default)]
-    pub sections: String,
-    /// The sections in which the marks are below the minimum, separated by `; `.
-    #[serde(default)]
-    pub below_minimum: String,
-    /// Why the scores are out of date; empty if they are current.
-    #[serde(default)]
-    pub outdated: String,
-    /// The kinds of the other warnings that concern the whole set, separated by `; `.
-    #[serde(default)]
-    pub warnings: String,
+    /// Checks that every candidate and answer is accounted for.
+    Get "/api/v1/sittings/{sitting}/reconciliation", Records,
+    Reconcile { sitting: SittingId } => Reconciliation;
 }
 
 /// One response of a merged attempt.
@@ -158,7 +83,7 @@ pub struct AttemptRow {
     /// count, although they were given before the hand-in.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub answered_out_of_reach: Vec<u16>,
-    /// The candidate's accommodations, such as a scribe, according to the roster while the attempt was open.
+    /// The candidate's accommodations, such as a scribe, according to their registration while the attempt was open.
     #[serde(default, skip_serializing_if = "Needs::is_empty")]
     pub needs: Needs,
     /// The digest of the responses that came in time, which a receipt normally shows too.
@@ -189,14 +114,14 @@ impl AttemptRow {
 pub struct Reconciliation {
     /// The sitting that was checked.
     pub sitting: SittingId,
-    /// Whether every district balances and the scores are current.
+    /// Whether every district balances, and no stored scores are out of date.
     pub balances: bool,
     /// The counts and differences of each district.
     pub districts: Vec<ReconciledDistrict>,
-    /// The current scores' policy on late answers. Null until the sitting is scored, and once its exam is closed.
+    /// The stored scores' policy on late answers. Null if the sitting has none, and once its exam is closed.
     #[serde(default)]
     pub policy: Option<String>,
-    /// The warnings about the current scores.
+    /// What the board decided about the sitting, and the warnings about its stored scores.
     #[serde(default)]
     pub warnings: Vec<ScoreWarning>,
 }
@@ -239,7 +164,7 @@ pub struct Difference {
     pub candidate: u32,
     /// What does not balance, in a sentence.
     pub what: String,
-    /// Whether the discrepancy only means that the sitting as a whole must be scored.
+    /// Whether the discrepancy only means that the sitting has no result yet, or an outdated one.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub needs_scoring: bool,
 }

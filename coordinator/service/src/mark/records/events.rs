@@ -12,7 +12,7 @@ use protocol::{
     record::{Event, Record, SubmittedBy},
 };
 
-use super::response_cell;
+use crate::mark::response_cell;
 use crate::{Service, ServiceError, blocking, exam_day::halls::sheets, query::halls::describe};
 
 /// The number of bytes of frames that are read at once. It is large because frames are stored in 64 KiB runs, and each
@@ -21,7 +21,7 @@ const FRAMES_BYTES: usize = 1024 * 1024;
 
 static ANSWERED: LazyLock<EscapedCell> = LazyLock::new(|| EscapedCell::new("answered"));
 
-/// The halls' names, according to the current roster.
+/// The halls' names, according to the current registrations.
 type HallNames = BTreeMap<HallId, String>;
 
 /// Streams the event log as CSV. A record that cannot be decoded names no sitting, so it appears in the table of each

@@ -9,7 +9,7 @@ use state::{ScoreRow, ScoreSetKey};
 
 /// Iterates over a set's rows, `at_once` candidates per page. The sitting's scores stay loaded while the iterator
 /// lives, and loading them blocks the thread.
-pub(crate) fn pages(
+pub(super) fn pages(
     centre: &Centre,
     set: ScoreSetKey,
     at_once: usize,

@@ -25,7 +25,7 @@ use crate::query::CANDIDATES_AT_ONCE;
 const CONTEXT: &str = "pariksha 2026-11 names of scripts";
 
 /// A sitting's hand-marked items, with access to their scripts and marks.
-pub struct Scripts {
+pub(crate) struct Scripts {
     naming: [u8; 32],
     sitting: SittingId,
     attempts: Arc<LoadedSitting>,
@@ -43,7 +43,7 @@ pub(crate) struct Script {
 
 impl Scripts {
     /// Collects the items that `key` leaves to be marked by hand.
-    pub fn new(attempts: &Arc<LoadedSitting>, cluster_key: &ClusterKey, key: &AnswerKey) -> Self {
+    pub(crate) fn new(attempts: &Arc<LoadedSitting>, cluster_key: &ClusterKey, key: &AnswerKey) -> Self {
         let sitting = attempts.sitting();
         let is_by_hand = |item: &papers::ItemKey| matches!(item.key, Key::ByHand);
         let mut items = BTreeMap::new();
@@ -75,7 +75,7 @@ impl Scripts {
         self.items.get(&item)
     }
 
-    pub fn name(&self, candidate: CandidateId, item: ItemNo, response: &Response) -> ScriptId {
+    pub(crate) fn name(&self, candidate: CandidateId, item: ItemNo, response: &Response) -> ScriptId {
         let mut hasher = blake3::Hasher::new_keyed(&self.naming);
         hasher
             .update(&self.sitting.0.to_be_bytes())

@@ -38,22 +38,14 @@ mod tests {
 
     #[test]
     fn what_the_importer_says_of_a_table_names_no_flag() {
-        let today = "2027-01-31";
         let mut advised = 0;
         for table in [
             "number,name,Naam,Name\n1,a,b,c\n",
             "x,y,z\n1,2,3\n",
             "number,district\n1,Pune\n",
         ] {
-            let known = lists::roster_file::Registrations::default();
             let mapping = import::mapping::ColumnMapping::default();
-            let file = lists::roster_file::RosterFile::read_mapped(
-                table.as_bytes(),
-                Vec::new(),
-                known,
-                today,
-                &mapping,
-            );
+            let file = import::lists::applications::read(table.as_bytes(), &mapping, &mapping);
             for error in file.errors {
                 advised += usize::from(error.problem.contains("--"));
                 assert!(!for_console(&error.problem).contains("--"), "{}", error.problem);

@@ -70,15 +70,14 @@ impl Context {
         self.service.now().0
     }
 
-    /// Returns whether the installation has a roster, or sittings outside any exam ("by batch"). Only then may a page
-    /// mention rosters and batches.
-    pub(crate) fn has_batches(&self) -> bool {
-        !self.is_examiner() && self.service.has_batches()
-    }
-
     /// Returns whether this page's list omits older entries: some exist, and the request did not ask for them.
     pub(crate) fn omits_older(&self) -> bool {
         !self.is_examiner() && !self.form.has("older") && self.service.has_older_sittings()
+    }
+
+    /// Returns whether an earlier version has left sittings outside any exam, which an exam can adopt.
+    pub(crate) fn has_sittings_by_batch(&self) -> bool {
+        !self.is_examiner() && self.service.has_sittings_by_batch()
     }
 
     /// Returns whether the installation has or had an examiner. Only then does the board's menu offer the tests.

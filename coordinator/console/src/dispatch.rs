@@ -158,7 +158,6 @@ impl Site {
     async fn answer(&self, route: Route, mut head: Parts, body: Body, token: Option<&str>) -> Response {
         let credentials = Credentials {
             token,
-            officer_token: None,
             address: head
                 .extensions
                 .get()

@@ -86,7 +86,7 @@ fn remedy(error: &ServiceError) -> Option<(String, Text)> {
         _ if is_examiner() => return None,
         Remedy::CheckStatus => ("/today".into(), t("layout.see_what_is_wrong")),
         Remedy::FindCandidate => ("/candidates".into(), t("layout.find_candidate")),
-        Remedy::ListExams => ("/exams".into(), t("layout.see_all_exams")),
+        Remedy::ListExams | Remedy::Adopt(_) => ("/exams".into(), t("layout.see_all_exams")),
         Remedy::ListRequests | Remedy::Approve(_) => ("/requests".into(), t("requests.see_requests")),
         Remedy::ListVenues => ("/venues".into(), t("layout.see_all_venues")),
         Remedy::ListPapers => ("/papers".into(), t("layout.see_all_papers")),
@@ -95,10 +95,6 @@ fn remedy(error: &ServiceError) -> Option<(String, Text)> {
         Remedy::Annul(exam, sitting) => (
             format!("/exams/{exam}/orders/annul?sitting={sitting}"),
             t("orders.annul"),
-        ),
-        Remedy::Score(sitting) => (
-            format!("/results/{sitting}/score"),
-            t("layout.score_sitting_sitting").with("sitting", sitting),
         ),
         _ => return None,
     })

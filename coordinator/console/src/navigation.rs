@@ -8,7 +8,6 @@ use axum::{extract::Query, http::Uri};
 use crate::prelude::*;
 
 const EXAMS: &str = "/exams";
-const BATCHES: &str = "/batches";
 const TODAY: &str = "/today";
 const TESTS: &str = "/tests";
 const REPORT: &str = "/report";
@@ -37,7 +36,6 @@ pub(crate) fn menu(cx: &Context) -> Vec<(&'static str, Text)> {
         (Permission::Overview, EXAMS, t("common.exams")),
         (Permission::Records, TESTS, t("tests.tests")),
         (Permission::Candidates, REPORT, t("report.report")),
-        (Permission::Overview, BATCHES, t("batches.batches")),
         (Permission::Candidates, "/candidates", t("common.candidates")),
         (Permission::Content, "/papers", t("common.papers")),
         (Permission::Status, "/machines", t("common.machines")),
@@ -46,7 +44,6 @@ pub(crate) fn menu(cx: &Context) -> Vec<(&'static str, Text)> {
     all.into_iter()
         .filter(|(permission, path, _)| match *path {
             _ if !cx.may(*permission) => false,
-            BATCHES => cx.has_batches(),
             TESTS => cx.has_examiners(),
             // Officers and auditors find the report under the tests, and as a tab of each closed exam.
             REPORT => cx.has_examiners() && !cx.may(Permission::Records),
@@ -54,11 +51,6 @@ pub(crate) fn menu(cx: &Context) -> Vec<(&'static str, Text)> {
         })
         .map(|(_, path, name)| (path, name))
         .collect()
-}
-
-/// Returns the menu entry under which sittings are marked and scored, for an address that names no exam.
-pub(crate) fn batches_or_exams(cx: &Context) -> &'static str {
-    if cx.has_batches() { BATCHES } else { EXAMS }
 }
 
 impl Position {
@@ -122,7 +114,7 @@ impl Position {
         let sitting = crate::lookup::sitting(cx, id).await.ok()??;
         let mut position = match &sitting.exam {
             Some(name) => Self::under_exam(cx, name).await?,
-            None => Self::under_entry(cx, BATCHES.into()),
+            None => Self::under_entry(cx, EXAMS.into()),
         };
         if let ["marking", _, _] = parts {
             position
@@ -151,7 +143,6 @@ fn section_of(cx: &Context, parts: &[&str]) -> String {
             "new-exam" | "term" | "board" | "applications" | "venues" | "sittings" | "cases",
             ..,
         ] => EXAMS.into(),
-        ["candidates", "roster" | "cards", ..] => BATCHES.into(),
         ["readiness" | "portal" | "zone", ..] => "/machines".into(),
         [first, ..] => format!("/{first}"),
         [] => String::new(),

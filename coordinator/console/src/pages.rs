@@ -3,7 +3,6 @@
 #![allow(clippy::unused_async, reason = "all handlers have one signature")]
 
 pub(crate) mod access;
-pub(crate) mod by_batch;
 pub(crate) mod close;
 pub(crate) mod exam_day;
 pub(crate) mod examiners;

@@ -9,12 +9,11 @@ use crate::{
     dispatch::{Route, Site},
     pages::{
         access::{accounts, requests, sign_in},
-        by_batch::{batches, roster},
         close::closings,
         exam_day::{amendments, cases, halls, readiness, today, troubled_venues},
         examiners,
         machines::{invitations, members, one_pc, zone},
-        mark::{corrections, exam_marking, marks, stored_scores, student_essays},
+        mark::{corrections, exam_marking, marks, sitting, student_essays},
         prepare::{
             applications, board, candidates, cards, class_tests, debarments, draws, exam_work, exams,
             new_exam, papers, sittings, slips, test_banks, venues,
@@ -27,7 +26,7 @@ macro_rules! routes {
     (@Get) => { (Method::Get, None) };
     (@Post) => { (Method::Post, Some(BodyKind::Json)) };
     (@Upload) => { (Method::Post, Some(BodyKind::Upload)) };
-    (@Roster) => { (Method::Post, Some(BodyKind::Roster)) };
+    (@List) => { (Method::Post, Some(BodyKind::List)) };
     ($($kind:ident $path:literal, $($operation:ident)::+ => $handler:path;)+) => {
         vec![$({
             let (method, body) = routes!(@$kind);
@@ -181,7 +180,7 @@ fn before_the_day() -> Vec<Route> {
         Post "/exams/{exam}/lock", prepare::exams::UpdateExam => exams::lock::set;
         Get "/exams/{exam}/lock/file", prepare::exams::ListSebFiles => exams::lock::file;
         Get "/applications", prepare::registrations::CheckRegistrations => applications::page;
-        Roster "/applications", prepare::registrations::CheckRegistrations => applications::check;
+        List "/applications", prepare::registrations::CheckRegistrations => applications::check;
         Post "/applications/import", prepare::registrations::ImportRegistrations => applications::import;
         Get "/readiness", exam_day::readiness::GetReadiness => readiness::page;
         Get "/venues", exam_day::overview::GetOverview => venues::list;
@@ -189,7 +188,7 @@ fn before_the_day() -> Vec<Route> {
         Upload "/venues", prepare::venues::ImportVenues => venues::import;
         Post "/venues/remove", prepare::venues::RemoveVenue => venues::remove;
         Get "/exams/{exam}/cards", prepare::cards::NoteCards => cards::page_of_exam;
-        Roster "/exams/{exam}/cards", prepare::cards::NoteCards => cards::make;
+        List "/exams/{exam}/cards", prepare::cards::NoteCards => cards::make;
     }
 }
 
@@ -216,13 +215,7 @@ fn the_day_and_after() -> Vec<Route> {
         Get "/candidates", prepare::candidates::FindCandidates => candidates::find;
         Get "/candidates/{candidate}", prepare::candidates::GetCandidate => candidates::page;
         Get "/candidates/{candidate}/export", prepare::candidate_data::ExportCandidate => candidates::export;
-        Post "/candidates/{candidate}", by_batch::roster::ImportRoster => candidates::change;
-        Get "/candidates/roster", by_batch::roster::CheckRoster => roster::page;
-        Get "/candidates/roster/template", by_batch::roster::CheckRoster => roster::template;
-        Roster "/candidates/roster", by_batch::roster::CheckRoster => roster::check;
-        Post "/candidates/roster/import", by_batch::roster::ImportRoster => roster::import;
-        Get "/candidates/cards", prepare::cards::NoteCards => cards::page;
-        Roster "/candidates/cards", prepare::cards::NoteCards => cards::make;
+        Post "/candidates/{candidate}", prepare::candidates::RemoveCandidate => candidates::change;
         Get "/papers", prepare::papers::ImportPaper => papers::list;
         Get "/papers/draws", prepare::banks::DrawPapers => draws::page;
         Upload "/papers/draws", prepare::banks::DrawPapers => draws::ask;
@@ -230,20 +223,16 @@ fn the_day_and_after() -> Vec<Route> {
         Upload "/papers", prepare::papers::ImportPaper => papers::upload;
         Get "/papers/{paper}", prepare::papers::ImportPaper => papers::page;
         Post "/papers/{paper}", prepare::papers::ReleasePaper => papers::decide;
-        Get "/batches", prepare::sittings::ListSittings => batches::page;
-        Get "/marking", mark::marks::GetMarkingStatus => batches::older_list;
         Get "/marking/{sitting}", mark::marks::GetMarkingStatus => marks::page;
         Get "/marking/{sitting}/progress", mark::marks::GetMarkingStatus => marks::progress;
         Post "/marking/{sitting}/tolerance", mark::marks::ChangeTolerance => marks::set_tolerance;
         Get "/marking/{sitting}/{item}", mark::marks::GetScript => marks::script;
         Post "/marking/{sitting}/{item}", mark::marks::GiveMark => marks::mark;
-        Get "/results", mark::stored_scores::ListScoreSets => batches::older_list;
-        Get "/results/{sitting}/{step}", mark::stored_scores::ListScoreSets => stored_scores::page;
-        Get "/results/{sitting}/{step}/content", mark::stored_scores::AnalyseItems => stored_scores::content;
-        Get "/results/{sitting}/files/{table}", mark::stored_scores::ExportTable => stored_scores::file;
-        Post "/results/{sitting}/scores", mark::stored_scores::ScoreSitting => stored_scores::score;
-        Post "/results/{sitting}/decisions", mark::stored_scores::DecideReview => stored_scores::decide;
-        Upload "/results/{sitting}/corrections", prepare::papers::CorrectKey => stored_scores::correct_key;
+        Get "/results/{sitting}/arrived", mark::stored_scores::ListScoreSets => sitting::page;
+        Get "/results/{sitting}/{step}/content", mark::analysis::AnalyseItems => sitting::content;
+        Get "/results/{sitting}/files/{table}", mark::records::ExportTable => sitting::file;
+        Post "/results/{sitting}/decisions", mark::review::DecideReview => sitting::decide;
+        Upload "/results/{sitting}/corrections", prepare::papers::CorrectKey => sitting::correct_key;
     }
 }
 
@@ -281,8 +270,8 @@ fn the_closing() -> Vec<Route> {
 fn the_result() -> Vec<Route> {
     routes! {
         Get "/exams/{exam}/marking", prepare::exams::ListExams => exam_marking::page;
-        Get "/exams/{exam}/analysis", mark::stored_scores::AnalyseItems => exam_marking::analysis;
-        Get "/exams/{exam}/key", mark::stored_scores::AnalyseItems => exam_marking::key;
+        Get "/exams/{exam}/analysis", mark::analysis::AnalyseItems => exam_marking::analysis;
+        Get "/exams/{exam}/key", mark::analysis::AnalyseItems => exam_marking::key;
         Get "/exams/{exam}/result", publish::results::SummariseExam => results::page;
         Get "/exams/{exam}/result/summary", publish::results::SummariseExam => results::summary;
         Get "/exams/{exam}/result/file", publish::results::ExportExamResults => results::list::file;
@@ -337,7 +326,6 @@ fn the_portal() -> Vec<Route> {
         Post "/portal/notices/{id}/remove", publish::portal::RemoveNotice => portal::remove_notice;
         Get "/exams/{exam}/publications/{number}/schedule", publish::portal::SchedulePublication => portal::schedule::page;
         Post "/exams/{exam}/publications/{number}/schedule", publish::portal::SchedulePublication => portal::schedule::set;
-        Get "/objections", publish::portal::GetSchedule => objections::of_all_exams;
         Get "/exams/{exam}/objections", publish::portal::GetSchedule => objections::of_exam;
         Get "/exams/{exam}/objections/{number}/questions", publish::objections::ListObjectedQuestions => objections::questions::page;
         Get "/exams/{exam}/objections/{number}/questions/list", publish::objections::ListObjectedQuestions => objections::questions::list;

@@ -13,6 +13,7 @@ pub(crate) mod exam_work;
 pub(crate) mod exams;
 pub(crate) mod meanings;
 pub(crate) mod new_exam;
+mod packing;
 mod paper_planning;
 pub(crate) mod papers;
 pub(crate) mod sittings;

@@ -8,7 +8,7 @@ use ops_api::{
             ListTokens, NewToken, Profile, ProfileEdit, RemoveAccount, RemoveToken, ResetAccount,
         },
         audit::{ExportAudit, ListAudit},
-        officer_secret,
+        token_secret,
     },
     machines::districts::ListDistricts,
 };
@@ -189,11 +189,11 @@ pub(crate) async fn change(cx: Context) -> PageResult {
 }
 
 pub(crate) async fn add_token(cx: Context) -> PageResult {
-    let secret = officer_secret::new_token();
+    let secret = token_secret::new_token();
     cx.call(AddToken {
         body: NewToken {
             profile: profile(&cx.form)?,
-            secret_hash: officer_secret::token_hash(&secret).to_string(),
+            secret_hash: token_secret::token_hash(&secret).to_string(),
         },
     })
     .await?;

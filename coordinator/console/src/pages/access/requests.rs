@@ -10,7 +10,7 @@ use ops_api::{
 use protocol::audit::{AuditEntry, AuditOutcome};
 
 use super::approval_steps::{self, Shown};
-use crate::{pages::mark::stored_scores, prelude::*};
+use crate::{pages::mark::sitting, prelude::*};
 
 #[derive(Template)]
 #[template(path = "access/requests/list.html")]
@@ -102,7 +102,7 @@ pub(crate) async fn approve(cx: Context) -> PageResult {
     };
     let to = match asked.kind {
         ActKind::KeyCorrection => {
-            return Ok(stored_scores::key_is_corrected(&cx, asked.exam, "/batches").await);
+            return Ok(sitting::key_is_corrected(&cx, asked.exam).await);
         }
         // No message is needed, because the closing's page shows its progress.
         ActKind::Closing => return Ok(Reply::done(in_exam("/closing"), "")),

@@ -201,7 +201,7 @@ pub(crate) async fn resit(cx: Context) -> PageResult {
         sitting,
         body: body.clone(),
     };
-    let exam = crate::pages::mark::stored_scores::sitting(&cx).await?.exam;
+    let exam = crate::pages::mark::sitting::named(&cx).await?.exam;
     let to = exam.map_or("/sittings".into(), |exam| format!("/exams/{exam}"));
     approval_steps::ask(&cx, preview, PlanResit { sitting, body }, &to).await
 }

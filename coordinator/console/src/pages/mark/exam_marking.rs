@@ -9,7 +9,7 @@ use crate::{
     pages::{
         mark::{
             key_form::{self, QuestionWithKey},
-            stored_scores,
+            sitting,
         },
         prepare::exams,
     },
@@ -47,7 +47,7 @@ struct ExamKey<'a> {
 
 /// Returns the exam's closed sittings whose answer sheets count.
 fn counted(exam: &ExamRow, now: i64) -> Vec<SittingRow> {
-    let mut sittings = stored_scores::opened(&exam.sittings, now);
+    let mut sittings = sitting::opened(&exam.sittings, now);
     sittings.retain(|row| row.is_closed && !row.cancelled);
     sittings
 }

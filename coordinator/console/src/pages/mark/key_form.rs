@@ -1,6 +1,6 @@
 //! What the form for a key correction shows of its question, and the file of one row that the form stands for.
 
-use ops_api::mark::{doubts::KeyedQuestion, stored_scores::AnalyseItems};
+use ops_api::mark::{analysis::AnalyseItems, doubts::KeyedQuestion};
 use protocol::ids::SittingId;
 
 use crate::prelude::*;
@@ -17,7 +17,6 @@ pub(crate) async fn question(cx: &Context, sitting: u32) -> Option<QuestionWithK
     let request = AnalyseItems {
         sitting: SittingId(sitting),
         key_version: None,
-        count_late: None,
         item: Some(item),
     };
     let mut report = cx.call_if_allowed(request).await?;

@@ -1,23 +1,16 @@
 //! Marking essays: one after another beside their question, without names.
 
 use ops_api::{
-    MarkedQuestion, MarkingRow, NewMark, ScriptToMark, SetTolerance, SittingRow,
+    MarkedQuestion, MarkingRow, NewMark, ScriptToMark, SetTolerance,
     mark::marks::{ChangeTolerance, GetMarkedQuestion, GetMarkingStatus, GetScript, GiveMark},
 };
 use protocol::ids::{ItemNo, SittingId};
 
-use super::stored_scores;
+use super::sitting;
 use crate::{
     chart::{self, Segment},
     prelude::*,
 };
-
-#[derive(Template)]
-#[template(path = "mark/marks/page.html")]
-struct MarkingPage {
-    sitting: SittingRow,
-    late: bool,
-}
 
 #[derive(Template)]
 #[template(path = "mark/marks/progress.html")]
@@ -25,8 +18,6 @@ struct Progress<'a> {
     cx: &'a Context,
     sitting: SittingId,
     late: bool,
-    /// Whether the sitting belongs to an exam. If so, a new tolerance is a request that officers must approve.
-    is_in_exam: bool,
     rows: Vec<MarkingRow>,
 }
 
@@ -83,7 +74,7 @@ impl Pile {
 }
 
 async fn left(cx: &Context, pile: &Pile) -> Result<Option<Left>, ServiceError> {
-    if !stored_scores::sitting(cx).await?.has_slips {
+    if !sitting::named(cx).await?.has_slips {
         return Ok(None);
     }
     let status = GetMarkingStatus {
@@ -112,18 +103,13 @@ fn segments(row: &MarkingRow) -> Vec<Segment> {
     )
 }
 
+/// Leads from a sitting to its exam's page for marking.
 pub(crate) async fn page(cx: Context) -> PageResult {
-    let sitting = stored_scores::sitting(&cx).await?;
-    if let Some(exam) = &sitting.exam {
-        return Ok(Reply::Moved(format!("/exams/{exam}/marking")));
-    }
-    Reply::page(
-        sitting.label.clone(),
-        &MarkingPage {
-            sitting,
-            late: cx.form.get("late")?,
-        },
-    )
+    let sitting = sitting::named(&cx).await?;
+    Ok(Reply::Moved(match sitting.exam {
+        Some(exam) => format!("/exams/{exam}/marking"),
+        None => format!("/results/{}/arrived", sitting.id),
+    }))
 }
 
 pub(crate) async fn progress(cx: Context) -> PageResult {
@@ -132,7 +118,6 @@ pub(crate) async fn progress(cx: Context) -> PageResult {
         cx: &cx,
         sitting,
         late,
-        is_in_exam: stored_scores::sitting(&cx).await?.exam.is_some(),
         rows: cx
             .call(GetMarkingStatus {
                 sitting,

@@ -1,12 +1,13 @@
-//! Importing an application website's export into exams. [`lists::application_file`] has the rules. As with a roster,
-//! the browser gets the file of access codes first, and then sends the import step by step.
+//! Importing an application website's export into exams. [`lists::application_file`] has the rules. The
+//! browser gets the file of access codes first, and then sends the import step by step. So no code is stored before the
+//! officer has it, and an interrupted import can be repeated.
 
 use std::sync::{Mutex, PoisonError};
 
 use base64::{Engine, engine::general_purpose::STANDARD};
 use exams::Meaning;
 use export::access_codes;
-use import::{roster::WORKBOOK_ROWS_MAX, survey};
+use import::{lists::WORKBOOK_ROWS_MAX, survey};
 use lists::application_file::{ApplicationFile, ExamSummary, Known, Options, Plan};
 use ops_api::{
     Call,
@@ -28,7 +29,7 @@ use super::{
 };
 use crate::{
     form::unreadable,
-    pages::by_batch::roster::{packed, unpacked},
+    pages::prepare::packing::{packed, unpacked},
     prelude::*,
 };
 
@@ -155,7 +156,8 @@ pub(crate) async fn page(cx: Context) -> PageResult {
     Reply::page(t("applications.import_applications"), &upload)
 }
 
-fn options(form: &Form) -> Result<Options, ServiceError> {
+fn options(cx: &Context) -> Result<Options, ServiceError> {
+    let form = &cx.form;
     if !form.has("exams") {
         return Err(ServiceError::bad_request(t("applications.tick_an_exam")));
     }
@@ -167,12 +169,13 @@ fn options(form: &Form) -> Result<Options, ServiceError> {
         district: form.get("district")?,
         answers: meanings::answers(form)?,
         replace_codes: form.has("replace"),
+        today: cx.now().formatted("%Y-%m-%d"),
     })
 }
 
 pub(crate) async fn check(cx: Context) -> PageResult {
     let (form, (_, bytes)) = (&cx.form, cx.form.file()?);
-    let options = options(form)?;
+    let options = options(&cx)?;
     let mut known = Known::fetch::<ServiceError, _>(&cx, &options.exams).await?;
     if form.has("forget") {
         known.meanings.clear();

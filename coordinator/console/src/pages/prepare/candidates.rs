@@ -3,13 +3,11 @@
 mod registration;
 
 use ops_api::{
-    CorrectNames, DistrictRow, Download, NameCorrection, Reopen, RosterChunk, RosterEntry, SittingRow,
+    DistrictRow, Download, Reopen, SittingRow,
     access::approvals::Reason,
-    by_batch::roster::ImportRoster,
     download::JSON,
     exam_day::overview::GetOverview,
     machines::districts::ListDistricts,
-    mark::stored_scores::CorrectResultNames,
     prepare::{
         candidate_data::ExportCandidate,
         candidates::{
@@ -239,7 +237,6 @@ pub(crate) async fn change(cx: Context) -> PageResult {
     let (form, candidate) = (&cx.form, cx.form.get::<CandidateId>("candidate")?);
     let exam = form.get("exam")?;
     let message = match form.text("do").as_str() {
-        "correct" => return correct(&cx, candidate).await,
         "correct-registration" => return registration::correct(&cx, candidate).await,
         "code" => return new_code(&cx, candidate).await,
         "remove" => {
@@ -251,19 +248,11 @@ pub(crate) async fn change(cx: Context) -> PageResult {
                 },
             })
             .await?;
-            if form.has("exam") {
-                t("candidates.candidate_is_out_of_exam")
-            } else {
-                t("candidates.candidate_is_off_roster")
-            }
+            t("candidates.candidate_is_out_of_exam")
         }
         "restore" => {
             cx.call(RestoreCandidate { candidate, exam }).await?;
-            if form.has("exam") {
-                t("candidates.candidate_is_in_exam")
-            } else {
-                t("candidates.candidate_is_on_roster")
-            }
+            t("candidates.candidate_is_in_exam")
         }
         "reopen" => {
             let body = Reopen {
@@ -312,85 +301,16 @@ async fn new_code(cx: &Context, candidate: CandidateId) -> PageResult {
             t("slips.is_renewed"),
         ));
     }
-    let outdates_card = if record.registrations.is_empty() {
-        let candidates = vec![RosterEntry {
-            number: candidate.0,
-            access_code,
-            ..RosterEntry::default()
-        }];
-        cx.call(ImportRoster {
-            body: RosterChunk { candidates },
-        })
-        .await?;
-        false
-    } else {
-        let body = Correction {
-            access_code,
-            ..Correction::default()
-        };
-        cx.call(CorrectRegistration { candidate, body })
-            .await?
-            .outdates_card
+    let body = Correction {
+        access_code,
+        ..Correction::default()
     };
+    let outdates_card = cx
+        .call(CorrectRegistration { candidate, body })
+        .await?
+        .outdates_card;
     let code = export::cards::in_groups(&code.replace('-', ""));
     Reply::fragment(&NewCode { code, outdates_card })
-}
-
-/// Applies the form's name and roll number to the results of the sittings that are ticked in the form.
-async fn correct_results(cx: &Context, candidate: CandidateId) -> Result<(), ServiceError> {
-    for sitting in cx.form.all("results") {
-        let candidates = vec![NameCorrection {
-            candidate,
-            name: Some(cx.form.text("name")),
-            roll: Some(cx.form.text("roll")),
-            was: None,
-        }];
-        cx.call(CorrectResultNames {
-            sitting: sitting.parse().map_err(unreadable)?,
-            body: CorrectNames { candidates },
-        })
-        .await?;
-    }
-    Ok(())
-}
-
-async fn correct(cx: &Context, candidate: CandidateId) -> PageResult {
-    let form = &cx.form;
-    // Send only the fields that were edited. The page shows the extra time rounded, so sending it back unedited could
-    // change it.
-    let edited = |name| form.edited(name);
-    let minutes = edited("extra").is_some().then_some(form.get::<u16>("extra")?);
-    let entry = RosterEntry {
-        number: candidate.0,
-        name: edited("name"),
-        roll: edited("roll"),
-        district: form.get("district")?,
-        batch: edited("batch"),
-        centre: edited("centre"),
-        hall: edited("hall"),
-        seat: edited("seat"),
-        medium: edited("medium").as_deref().map(parse_medium).transpose()?,
-        electives: edited("electives").as_deref().map(parse_electives).transpose()?,
-        extra_permille: minutes.map(permille),
-        ..RosterEntry::default()
-    };
-    let taken = cx
-        .call(ImportRoster {
-            body: RosterChunk {
-                candidates: vec![entry],
-            },
-        })
-        .await?;
-    correct_results(cx, candidate).await?;
-    let effects = taken.concerned.iter().map(|one| one.what.sentence());
-    Ok(Reply::done(
-        "",
-        [t("candidates.details_are_corrected").into()]
-            .into_iter()
-            .chain(effects)
-            .collect::<Vec<String>>()
-            .join(" "),
-    ))
 }
 
 fn parse_medium(name: &str) -> Result<String, ServiceError> {

@@ -13,7 +13,6 @@ use ops_api::{
         board::GetBoard,
         cards::{CardSelection, PlanCards, VenueCards},
         exams::{ExamAction, ExamRow, ExamStep, ListExams},
-        sittings::ListSittings,
     },
 };
 use papers::cards::{CardText, Language, qr, words};
@@ -32,7 +31,7 @@ const NAMED_MAX: usize = 200;
 #[template(path = "prepare/cards/page.html")]
 struct Choose<'a> {
     cx: &'a Context,
-    /// The exam, or `None` if the cards are for a single sitting: a resit, or a sitting outside any exam.
+    /// The exam, or `None` if the cards are for a resit.
     exam: Option<ExamRow>,
     /// The other exams whose admit cards can be printed now.
     others: Vec<ExamRow>,
@@ -47,7 +46,7 @@ struct Choose<'a> {
 #[derive(Template)]
 #[template(path = "prepare/cards/sheets.html")]
 struct Sheets {
-    /// The name of the exam that the page links back to; empty for a sitting outside any exam.
+    /// The name of the exam that the page links back to.
     back_to: String,
     language: Language,
     words: &'static words::Words,
@@ -87,24 +86,6 @@ fn choose_sitting(cx: &Context, sittings: Vec<SittingRow>) -> PageResult {
         board_lacks: None,
     };
     Reply::page(t("cards.print_admit_cards"), &choose)
-}
-
-/// Shows the page for the cards of sittings by batch. For any other sitting it redirects to the exam's page for cards.
-pub(crate) async fn page(cx: Context) -> PageResult {
-    let (mut sittings, asked) = (
-        cx.call(ListSittings { recent: false }).await?,
-        cx.form.get::<Option<u32>>("sitting")?,
-    );
-    if let Some(row) = sittings.iter().find(|row| Some(row.id) == asked)
-        && let Some(exam) = &row.exam
-    {
-        return Ok(Reply::Moved(format!("/exams/{exam}/cards?sitting={}", row.id)));
-    }
-    if !cx.has_batches() {
-        return Ok(Reply::Moved("/exams".into()));
-    }
-    sittings.retain(|row| row.exam.is_none() && is_coming(row, cx.now()));
-    choose_sitting(&cx, sittings)
 }
 
 pub(crate) async fn page_of_exam(cx: Context) -> PageResult {
@@ -226,12 +207,12 @@ fn only(form: &Form) -> Result<BTreeSet<CandidateId>, ServiceError> {
 
 async fn codes(cx: &Context) -> Result<Codes, ServiceError> {
     cx.form.file()?;
-    let (files, districts) = (cx.form.files().to_vec(), cx.call(ListDistricts {}).await?);
+    let files = cx.form.files().to_vec();
     blocking::run(move || {
         let mut codes = Codes::default();
         for (name, bytes) in files {
             codes
-                .add(&bytes, &districts, &ColumnMapping::default())
+                .add(&bytes, &ColumnMapping::default())
                 .map_err(|errors| no_codes_file(&name, errors))?;
         }
         Ok(codes)
@@ -286,7 +267,7 @@ mod tests {
     fn a_wrong_file_is_answered_with_the_file_that_is_wanted() {
         let advises = |errors: &[InputError]| errors.iter().any(|one| one.problem.contains("--column"));
         let errors = Codes::default()
-            .add(b"x,y,z\n1,2,3\n", &[], &ColumnMapping::default())
+            .add(b"x,y,z\n1,2,3\n", &ColumnMapping::default())
             .unwrap_err();
         assert!(advises(&errors));
         let refusal = no_codes_file("venues.csv", errors);

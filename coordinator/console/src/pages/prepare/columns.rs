@@ -2,8 +2,8 @@
 //! sends the chosen file again with the answers.
 
 use import::{
+    lists::applications,
     mapping::{ColumnMapping, SKIP, SKIP_UNKNOWN},
-    roster::applications,
     survey::{self, Column},
 };
 use ops_api::{InputError, prepare::exams::ExamRow};
@@ -76,10 +76,6 @@ impl<'a> ColumnsStep<'a> {
             possible_marks: survey::possible_marks(&columns),
             ..Self::new(form, columns, meanings, errors)
         }
-    }
-
-    pub(crate) fn of_roster(form: &'a Form, columns: Vec<Column>, errors: Vec<InputError>) -> Self {
-        Self::new(form, columns, owned(of_people()), errors)
     }
 
     pub(crate) fn of_applications(
@@ -206,7 +202,7 @@ fn owned(named: impl IntoIterator<Item = (&'static str, Text)>) -> Meanings {
 }
 
 /// Returns the possible meanings of the columns in a list of people, as pairs of the importer's name and a label.
-fn of_people() -> [(&'static str, Text); 19] {
+fn of_people() -> [(&'static str, Text); 18] {
     [
         ("number", t("columns.number")),
         ("name", t("columns.name")),
@@ -215,7 +211,6 @@ fn of_people() -> [(&'static str, Text); 19] {
         ("last_name", t("columns.last_name")),
         ("roll", t("columns.roll")),
         ("district", t("columns.district")),
-        ("batch", t("columns.batch")),
         ("medium", t("columns.medium")),
         ("electives", t("columns.electives")),
         ("disability", t("columns.disability")),

@@ -79,11 +79,6 @@ fn medium_name(code: &str) -> String {
     }
 }
 
-/// Redirects the legacy address that listed the objections of all exams.
-pub(crate) async fn of_all_exams(_: Context) -> PageResult {
-    Ok(Reply::Moved("/exams".into()))
-}
-
 pub(crate) async fn of_exam(cx: Context) -> PageResult {
     let (schedule, mut found) = (&Schedule::named(&cx).await?, Vec::new());
     if let Some(candidate) = cx.form.get("candidate")? {

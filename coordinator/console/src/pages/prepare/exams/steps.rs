@@ -123,7 +123,7 @@ impl Steps<'_> {
         let (cx, exam) = (self.cx, self.exam);
         let name = || exam.name.clone();
         self.all_sittings = cx.call(ListSittings { recent: true }).await?;
-        let recent = !cx.has_batches()
+        let recent = !cx.has_sittings_by_batch()
             && exam
                 .sittings
                 .iter()

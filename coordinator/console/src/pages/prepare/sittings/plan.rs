@@ -15,12 +15,9 @@ use crate::{pages::prepare::exams::medium, prelude::*};
 #[derive(Template)]
 #[template(path = "prepare/sittings/new.html")]
 struct New<'a> {
-    has_batches: bool,
     overview: &'a Overview,
     districts: Vec<String>,
     exams: Vec<ExamRow>,
-    /// The preselected value of the field `who`: `exam:NAME` or `batch:NAME`. Empty if the officer must choose.
-    proposed: String,
     /// `exam_name`, `title` and `paper` prefill the form. Each may be empty.
     exam_name: String,
     title: String,
@@ -40,12 +37,6 @@ struct Replanned {
     warnings: Vec<Text>,
 }
 
-impl New<'_> {
-    fn proposes(&self, kind: &str, name: &str) -> bool {
-        self.proposed.split_once(':') == Some((kind, name))
-    }
-}
-
 pub(crate) async fn new(cx: Context) -> PageResult {
     let overview = &*cx
         .call(GetOverview {
@@ -60,20 +51,6 @@ pub(crate) async fn new(cx: Context) -> PageResult {
         t("steps.shift_number").with("number", shifts.count() + 1).into()
     });
     exams.sort_by_key(|exam| exam.step >= ExamStep::Over);
-    // A board that plans batch by batch most likely wants the first batch that has no sitting yet.
-    let planned = overview.sittings.iter().map(|row| &row.batch);
-    let planned: Vec<_> = planned.filter(|batch| !batch.is_empty()).collect();
-    let next_batch = overview
-        .batches
-        .keys()
-        .find(|batch| !planned.is_empty() && !planned.contains(batch));
-    let proposed = match () {
-        () if exams.iter().any(|exam| exam.name == asked) => format!("exam:{asked}"),
-        () if exams.is_empty() && cx.has_batches() => {
-            format!("batch:{}", next_batch.map_or("", String::as_str))
-        }
-        () => String::new(),
-    };
     let districts = overview
         .status
         .districts
@@ -83,11 +60,9 @@ pub(crate) async fn new(cx: Context) -> PageResult {
     Reply::page(
         t("sittings.plan_sitting"),
         &New {
-            has_batches: cx.has_batches(),
             overview,
             districts,
             exams,
-            proposed,
             exam_name: asked,
             title: title.unwrap_or_default(),
             paper: cx.form.text("paper"),
@@ -96,12 +71,11 @@ pub(crate) async fn new(cx: Context) -> PageResult {
 }
 
 pub(crate) async fn plan(cx: Context) -> PageResult {
-    let (form, who) = (&cx.form, cx.form.text("who"));
-    let (exam, batch) = match who.split_once(':') {
-        Some(("exam", name)) => (Some(name.to_owned()), String::new()),
-        Some(("batch", name)) => (None, name.to_owned()),
-        _ => return Err(ServiceError::bad_request(t("sittings.choose_who_sits"))),
-    };
+    let form = &cx.form;
+    let who = form.text("who");
+    let exam = who
+        .strip_prefix("exam:")
+        .ok_or_else(|| ServiceError::bad_request(t("sittings.choose_who_sits")))?;
     let body = CreateSitting {
         paper: form.text("paper"),
         title: form.text("title"),
@@ -109,28 +83,21 @@ pub(crate) async fn plan(cx: Context) -> PageResult {
         closes: form.time("closes")?,
         duration_ms: duration_ms(form)?,
         districts: chosen_districts(form)?,
-        batch,
+        batch: String::new(),
         node_max: String::new(),
         reserve: form.get("reserve")?,
-        exam,
+        exam: Some(exam.to_owned()),
     };
     if !form.has("confirmed") {
         let found = cx.call(PreviewSitting { body: body.clone() }).await?;
-        let warnings = if body.exam.is_some() {
-            in_exams_words(&found)
-        } else {
-            in_words(&found)
-        };
+        let warnings = in_words(&found);
         if !warnings.is_empty() {
             return Reply::fragment(&Doubts { warnings });
         }
     }
     let row = cx.call(PlanSitting { body }).await?.sitting;
-    let to = row
-        .exam
-        .map_or(format!("/sittings/{}", row.id), |exam| format!("/exams/{exam}"));
     Ok(Reply::done(
-        to,
+        format!("/exams/{exam}"),
         t("sittings.sitting_is_planned_for").count(row.candidates.grouped()),
     ))
 }
@@ -157,11 +124,7 @@ pub(crate) async fn replan(cx: Context) -> PageResult {
         return Ok(Reply::done("", t("sittings.it_is_planned_anew")));
     }
     Reply::fragment(&Replanned {
-        warnings: if planned.sitting.exam.is_some() {
-            in_exams_words(&planned.warnings)
-        } else {
-            in_words(&planned.warnings)
-        },
+        warnings: in_words(&planned.warnings),
         row: planned.sitting,
     })
 }
@@ -170,14 +133,9 @@ pub(super) fn duration_ms(form: &Form) -> Result<u32, ServiceError> {
     Ok(u32::from(form.get::<u16>("minutes")?) * 60_000)
 }
 
-/// Returns the text of each warning, and skips kinds that this version does not know.
-pub(crate) fn in_words(warnings: &[PlanWarning]) -> Vec<Text> {
-    warnings.iter().filter_map(words).collect()
-}
-
-/// Returns the warnings' texts for a sitting of an exam. Warnings about missing electives and mediums refer the user to
+/// Returns the warnings' texts. Warnings about missing electives and mediums refer the user to
 /// the exam's page, which offers to replace them.
-pub(super) fn in_exams_words(warnings: &[PlanWarning]) -> Vec<Text> {
+pub(super) fn in_words(warnings: &[PlanWarning]) -> Vec<Text> {
     let (mut lacking, mut others) = (Vec::new(), Vec::new());
     for warning in warnings {
         match warning {
@@ -228,17 +186,6 @@ fn words(warning: &PlanWarning) -> Option<Text> {
             candidates,
         } => t("sittings.paper_lacks_medium")
             .with("medium", medium(code))
-            .with("candidates", candidates),
-        PlanWarning::ExtraTimeOverlaps { other, candidates } => t("sittings.extra_time_overlaps")
-            .with("other", other)
-            .with("candidates", candidates),
-        PlanWarning::SharedSeats {
-            seats,
-            example,
-            candidates,
-        } => t("sittings.seats_are_shared")
-            .count(seats.grouped())
-            .with("example", example)
             .with("candidates", candidates),
         PlanWarning::NeedsAllotment { candidates } => {
             t("sittings.needs_allotment").count(candidates.grouped())

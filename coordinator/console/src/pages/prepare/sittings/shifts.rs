@@ -19,7 +19,7 @@ use ops_api::{
 };
 use protocol::{wording::first_few, zone::LocalTimeError};
 
-use super::plan::{Doubts, duration_ms, in_exams_words};
+use super::plan::{Doubts, duration_ms, in_words};
 use crate::{
     format::parse_time,
     pages::prepare::{exams, paper_planning::unused},
@@ -123,10 +123,7 @@ pub(crate) async fn plan(cx: Context) -> PageResult {
             .map_err(|error| at_row(&one.title, error))?;
         // Drop this warning: with several shifts, seats must always be drawn, and the exam's page offers that next.
         found.retain(|warning| !matches!(warning, PlanWarning::NeedsAllotment { .. }));
-        for text in in_exams_words(&found)
-            .into_iter()
-            .chain(conflicts(one, &rows[..index]))
-        {
+        for text in in_words(&found).into_iter().chain(conflicts(one, &rows[..index])) {
             titles_by_warning
                 .entry(text.into())
                 .or_default()

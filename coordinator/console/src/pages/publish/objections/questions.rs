@@ -25,7 +25,7 @@ use crate::{
     form::unreadable,
     naming::Named,
     pages::{
-        mark::stored_scores::{self, hundredths},
+        mark::sitting::{self, hundredths},
         publish::portal::schedule::{self, closing},
     },
     prelude::*,
@@ -364,7 +364,7 @@ pub(crate) async fn correct(cx: Context) -> PageResult {
             .waits
         {
             Some(waits) => Reply::decided("", &waits),
-            None => stored_scores::key_is_corrected(&cx, Some(form.text("exam")), "").await,
+            None => sitting::key_is_corrected(&cx, Some(form.text("exam"))).await,
         },
     )
 }

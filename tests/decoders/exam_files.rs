@@ -73,7 +73,7 @@ pub(crate) fn all() -> [(&'static str, Vec<Vec<u8>>); 7] {
                 .into(),
         ),
         ("objections", bytes(&OBJECTIONS)),
-        ("applicants", bytes(&APPLICANTS)),
+        ("applicants", [bytes(&APPLICANTS), vec![crate::files::one_roster()]].concat()),
         ("lists", bytes(&LISTS)),
     ]
 }

@@ -1,4 +1,4 @@
-//! Small true files of each format of questions and of rosters, of our own making.
+//! Small true files of each format of questions and of lists of applicants, of our own making.
 
 use std::io::{Cursor, Write};
 
@@ -16,7 +16,6 @@ pub(crate) fn all() -> [(&'static str, Vec<Vec<u8>>); 8] {
         ("html", bytes(&HTML)),
         ("qti", bytes(&QTI)),
         ("package", vec![package()]),
-        ("roster", [bytes(&ROSTER), vec![one_roster()]].concat()),
     ]
 }
 
@@ -29,8 +28,8 @@ fn package() -> Vec<u8> {
     ])
 }
 
-/// A small roster of version 1.2.
-fn one_roster() -> Vec<u8> {
+/// A small OneRoster zip of version 1.2.
+pub(crate) fn one_roster() -> Vec<u8> {
     zip(&[
         ("users.csv", USERS),
         (
@@ -81,11 +80,6 @@ const AIKEN: [&str; 2] = [
 const MOODLE: [&str; 2] = [
     "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<quiz><question type=\"category\"><category><text>c</text></category></question>\n<question type=\"multichoice\"><name><text>n</text></name><questiontext format=\"html\"><text><![CDATA[<p>Which?<img src=\"@@PLUGINFILE@@/a.png\" alt=\"a\"></p>]]></text><file name=\"a.png\" encoding=\"base64\">QUJD</file></questiontext><defaultgrade>2.0000000</defaultgrade><single>false</single><answer fraction=\"100\" format=\"html\"><text>x</text><feedback><text>f</text></feedback></answer><answer fraction=\"-33.33333\"><text>y</text></answer><tags><tag><text>t</text></tag></tags></question></quiz>",
     "<answer fraction=\"100\"><text>3.5</text><tolerance>0.25</tolerance></answer><subquestion><text>a</text><answer><text>b</text></answer></subquestion>",
-];
-
-const ROSTER: [&str; 2] = [
-    "\u{feff}number,name,roll,district,batch,disability,extra_minutes_per_hour,access_code,slot,centre,seat\n1,मीरा,R-1,Pune,A,yes,,ABCD-EFGH-JKLM-NPQR,9 to 11,School 12,B-7\n",
-    "2,Ravi,R-2,mumbai,,no,12.5,,,,\n1,,x,Atlantis,,perhaps,61,short,,,\n",
 ];
 
 const USERS: &str = "sourcedId,status,enabledUser,username,givenName,familyName,identifier,metadata.extraMinutesPerHour\n\

@@ -44,7 +44,6 @@ const CHECKS: [(&str, Check); 17] = [
     ("qti", imports::qti),
     ("qti12", imports::qti12),
     ("package", imports::package),
-    ("roster", imports::roster),
     ("workbook", imports::workbook),
     ("formula", imports::formula),
 ];

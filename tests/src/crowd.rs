@@ -1,6 +1,5 @@
 //! Candidates who sit an exam at their own pace, change answers, and remember every acknowledgement.
 
-pub mod by_batch;
 
 use std::{
     collections::{BTreeMap, VecDeque},

@@ -82,9 +82,15 @@ pub fn register(exam: &str, numbers: impl Iterator<Item = u32>) -> Command {
     )))
 }
 
+/// Returns the command that plans `sitting` for nodes of any version.
+pub fn plan(sitting: NewSitting) -> Command {
+    let versions = protocol::gate::VersionRange::default();
+    Command::PlanSitting { sitting, versions }
+}
+
 /// Returns the command that plans an exam's sitting in the first district. `opens` and `closes` may be long past.
 pub fn sitting(exam: &str, paper: PaperRef, title: &str, opens: Instant, closes: Instant) -> Command {
-    Command::CreateSitting(NewSitting {
+    plan(NewSitting {
         title: title.to_owned(),
         paper,
         opens,

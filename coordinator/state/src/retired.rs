@@ -13,8 +13,8 @@
 //! | officers who have a secret instead of an account | `officers` |
 //! | giving one officer all shares of a paper's key | `open_dealings` |
 //!
-//! Two retired commands share their rules with their successors, and have no module here: `CreateSitting` and an `Order`
-//! that names no cases.
+//! Three retired commands share their rules with their successors, and have no module here: `CreateSitting`, a
+//! `CorrectKey` that nobody approves, and an `Order` that names no cases.
 //!
 //! The stored rows are still read, for exports and for the adoption of a sitting into an exam. The proposer refuses the
 //! commands by [`crate::State::refuse_retired`].

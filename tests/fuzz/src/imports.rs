@@ -1,4 +1,4 @@
-//! The importers of questions and rosters, on any bytes: none may panic, each refusal says why, and what is shown of foreign HTML holds
+//! The importers of questions, on any bytes: none may panic, each refusal says why, and what is shown of foreign HTML holds
 //! nothing but what is allowed. Run like [`crate::checks`].
 
 use import::{
@@ -13,7 +13,6 @@ use import::{
     paper::{Source, read_partly},
     qti12,
     report::package as open_package,
-    roster::candidates,
     sanitise::fragment,
 };
 use protocol::ids::{DistrictId, ItemNo};
@@ -160,31 +159,6 @@ pub fn package(bytes: &[u8]) {
     look(Ok(csv_file::drafts(bytes)));
 }
 
-/// Rosters: the bytes as they are (CSV, a workbook, a OneRoster archive), and as rows below a good header.
-pub fn roster(bytes: &[u8]) {
-    const HEADER: &[u8] =
-        b"number,name,roll,district,batch,disability,extra_minutes_per_hour,access_code,slot,centre,seat\n";
-    let districts = BTreeMap::from([
-        ("Pune".to_owned(), DistrictId(1)),
-        ("Mumbai".to_owned(), DistrictId(2)),
-    ]);
-    for file in [bytes, &[HEADER, bytes].concat()] {
-        let (rows, errors) = candidates(file, &districts);
-        assert!(
-            !rows.is_empty() || !errors.is_empty(),
-            "an empty file is an error"
-        );
-        assert!(errors.iter().all(|error| !error.problem.is_empty()));
-        assert!(errors.is_sorted_by_key(|error| error.line));
-        let numbers: BTreeSet<_> = rows.iter().map(|row| row.number).collect();
-        assert_eq!(numbers.len(), rows.len(), "a candidate stands in a roster once");
-        for row in rows {
-            assert!(row.number.0 > 0 && !row.name.is_empty() && row.extra_permille <= 1000);
-            assert!(row.access_code.is_none_or(|code| code.len() == 16));
-        }
-    }
-}
-
 const SHEET: &str = "<workbook xmlns:r=\"http://schemas.openxmlformats.org/officeDocument/2006/relationships\"><sheets><sheet name=\"One\" sheetId=\"1\" r:id=\"r1\"/></sheets></workbook>";
 
 /// Relations of a part to one other, of this kind and at this place.
@@ -237,7 +211,7 @@ pub fn workbook(bytes: &[u8]) {
         }
         Err(errors) => assert!(!errors.is_empty()),
     }
-    roster(&bytes);
+    crate::tables::applicants(&bytes);
 }
 
 /// A sheet with cells as people type them, and the styles that it needs.

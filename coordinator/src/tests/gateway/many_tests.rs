@@ -53,7 +53,7 @@ fn past_test(owner: ExaminerId, number: u32) -> Vec<Command> {
         version: PaperVersion(1),
     };
     let batch = |opens: i64| {
-        Command::CreateSitting(NewSitting {
+        cluster::samples::plan(NewSitting {
             title: "Batch".into(),
             paper,
             opens: Instant(opens),

@@ -18,13 +18,8 @@ impl State {
     }
 
     /// Whether the cluster's level supports recording the inputs of scores, and the candidates of past sittings.
-    pub fn keeps_result_records(&self) -> bool {
+    pub(crate) fn keeps_result_records(&self) -> bool {
         self.level() >= 5
-    }
-
-    /// Whether the cluster's level supports approving a request by its id.
-    pub fn approves_by_id(&self) -> bool {
-        self.level() >= 6
     }
 
     /// Whether the cluster's level supports accounts, changes to sittings and the hash-chained audit log.
@@ -37,35 +32,25 @@ impl State {
         self.registry.items_max()
     }
 
-    /// Returns the maximum number of candidates at the cluster's level.
-    pub fn candidates_max(&self) -> usize {
-        self.registry.capacity().candidates
-    }
-
-    /// Whether the cluster's level supports halls, seats, mediums and electives.
-    pub fn keeps_seats(&self) -> bool {
-        self.level() >= 8
-    }
-
     /// Whether the cluster's level supports exams and venues.
-    pub fn has_exams(&self) -> bool {
+    pub(crate) fn has_exams(&self) -> bool {
         self.level() >= 9
     }
 
     /// Whether the cluster's level tracks each site's deliveries and where each attempt was taken. From that level,
     /// answer sheet editions and publications are written in format 2 or later.
-    pub fn tracks_deliveries(&self) -> bool {
+    pub(crate) fn tracks_deliveries(&self) -> bool {
         self.level() >= 10
     }
 
     /// Whether the cluster's level compares running exams before and after each command, to record the differences.
-    pub fn records_differences(&self) -> bool {
+    pub(crate) fn records_differences(&self) -> bool {
         self.level() >= 10
     }
 
     /// Whether the cluster's level records changes that could give a candidate number to another person: editing a
     /// candidate whom an order names, replacing a photo, and issuing a new access code after the closing.
-    pub fn tracks_identities(&self) -> bool {
+    pub(crate) fn tracks_identities(&self) -> bool {
         self.level() >= 11
     }
 }

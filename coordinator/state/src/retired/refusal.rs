@@ -28,10 +28,11 @@ const SCORES: &str = "stored scores cannot be changed; adopt the sitting into an
 const OFFICERS: &str =
     "officers have accounts instead of secrets; add or remove an account with the role officer";
 const ALL_SHARES: &str = "nobody gets all shares of a key any more; deal them to accounts instead";
+const KEY_ALONE: &str = "a key correction needs the officers' approval; send it again";
 const NO_EXAM: &str = "every sitting belongs to an exam; create an exam, and plan the sitting in it";
 const UNCHECKED_PLAN: &str = "this way of planning does not look for overlaps; plan the sitting again";
 const ORDER_WITHOUT_CASES: &str =
-    "this order does not name the cases that it decides; give it again when the upgrade is finished";
+    "this order does not name the cases that it decides; reject the request, and give the order again";
 
 fn refused(why: impl Into<String>) -> Result<(), Rejection> {
     Err(Rejection::NotPossible(why.into()))
@@ -69,9 +70,8 @@ impl State {
             | Command::SetTolerance { sitting, .. } => self.refuse_sitting_by_batch(*sitting),
             Command::DecideReview { attempt, .. } => self.refuse_sitting_by_batch(attempt.sitting),
             Command::Reopen { order, .. } => self.refuse_sitting_by_batch(order.attempt.sitting),
-            Command::CorrectKey { paper, .. } | Command::Release { paper, .. } => {
-                self.refuse_paper_by_batch(*paper)
-            }
+            Command::CorrectKey { .. } => refused(KEY_ALONE),
+            Command::Release { paper, .. } => self.refuse_paper_by_batch(*paper),
             Command::Decide { act, .. } => self.refuse_retired_act(act),
             Command::ApproveRequest { request, .. } => {
                 let mut requests = self.registry.consent.approvals.values();

@@ -60,13 +60,6 @@ impl State {
             .or_else(|| Some(&self.removal(candidate)?.candidate))
     }
 
-    pub fn is_name_corrected(&self, sitting: SittingId, candidate: CandidateId) -> bool {
-        self.retired
-            .roster_history
-            .corrections
-            .contains(&(sitting, candidate))
-    }
-
     /// Returns a roster candidate's accessibility needs other than extra time, if they have any.
     pub fn needs(&self, candidate: CandidateId) -> Option<&Needs> {
         self.retired.roster.needs.get(&candidate)
@@ -90,16 +83,5 @@ impl State {
     /// Returns the district to which a candidate will move when their exam is over.
     pub fn waiting_move(&self, candidate: CandidateId) -> Option<DistrictId> {
         self.retired.roster.moves.get(&candidate).map(|row| row.to)
-    }
-
-    /// Returns the candidates whose deferred move can now be made, each with their new district filled in.
-    pub fn due_moves(&self, now: Instant) -> Vec<Candidate> {
-        let waiting = self.retired.roster.moves.iter().filter_map(|(candidate, row)| {
-            Some(Candidate {
-                district: row.to,
-                ..self.candidate(*candidate)?.clone()
-            })
-        });
-        waiting.filter(|then| self.held_by(then, now).is_none()).collect()
     }
 }

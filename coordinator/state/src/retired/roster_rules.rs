@@ -81,22 +81,6 @@ impl State {
         Ok(outcome)
     }
 
-    /// Checks whether enrolling only this candidate would be accepted now. Changes nothing.
-    pub fn check_enrolment(&self, candidate: &Candidate) -> Result<(), Rejection> {
-        // Cluster level 0 lacks `EnrolPastWithdrawn`, so there even sittings of withdrawn papers count as clashes.
-        let rule = if self.level() == 0 {
-            Clashes::Every
-        } else {
-            Clashes::NotWithdrawn
-        };
-        let alone = std::slice::from_ref(candidate);
-        self.retired
-            .roster_history
-            .check_room(&self.overwritten_by(alone))?;
-        self.registry.check_clash(candidate, rule)?;
-        self.retired.roster.check_import(&self.registry, alone)
-    }
-
     fn remove(
         &mut self,
         id: CandidateId,

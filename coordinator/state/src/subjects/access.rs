@@ -117,11 +117,6 @@ tables! {
 }
 
 impl State {
-    /// Whether the cluster's level supports [`AccessCommand`].
-    pub fn keeps_access_records(&self) -> bool {
-        self.level() >= 9
-    }
-
     /// Returns the hashed network addresses from which the account has signed in, with the most recent last.
     pub fn own_places(&self, account: u64) -> &[u64] {
         let places = self.subjects.access.places.get(&Number(account));

@@ -29,11 +29,11 @@ impl Cluster {
 
 /// Returns the command that plans a sitting of [`samples::PAPER`] outside any exam.
 pub(super) fn sitting(title: &str, opens: Instant, closes: Instant) -> Command {
-    let mut plan = samples::sitting("none", samples::PAPER, title, opens, closes);
-    if let Command::CreateSitting(new) = &mut plan {
-        new.batch.clear();
-    }
-    plan
+    let Command::PlanSitting { mut sitting, .. } = samples::sitting("none", samples::PAPER, title, opens, closes) else {
+        unreachable!("the sample is a plan");
+    };
+    sitting.batch.clear();
+    Command::CreateSitting(sitting)
 }
 
 /// Returns the command that records a score of 7 out of 10 for each of `candidates`.

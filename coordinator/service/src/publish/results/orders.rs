@@ -78,7 +78,6 @@ fn cases_to_name(service: &Service, exam: ExamId, order: &Order) -> BTreeSet<Cas
     service
         .centre
         .read(|state| state.cases_to_name(exam, order, now))
-        .unwrap_or_default()
 }
 
 /// Resolves the candidates of a new order. Refuses unknown numbers, and the reinstatement of somebody who was never

@@ -175,7 +175,7 @@ async fn the_only_officer_gets_key_and_backup_and_can_be_reset_or_replaced_at_th
         "look at the list again",
     );
 
-    let hash = ops_api::access::officer_secret::token_hash("script").to_string();
+    let hash = ops_api::access::token_secret::token_hash("script").to_string();
     let token = json!({ "profile": { "name": "script", "roles": ["officer"] }, "secret_hash": hash });
     board.post("asha", "tokens", token).await.unwrap();
     board.tokens.insert("script", "script".into());

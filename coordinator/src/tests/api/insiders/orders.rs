@@ -102,31 +102,6 @@ async fn a_report_that_arrives_after_the_request_needs_another_order() {
     board.stop().await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_order_of_level_9_decides_as_it_did_and_its_preview_says_so() {
-    let board = reported().await;
-    for (kind, outcome) in [(Hold::Withhold, "withheld"), (Hold::Reinstate, "reinstated")] {
-        let order = Order {
-            kind,
-            candidates: [CandidateId(2)].into(),
-            reason: "Inquiry".into(),
-        };
-        let act = Act::Subject(SubjectCommand::Results(ResultCommand::Order(tet(), order)));
-        board
-            .propose(Command::Decide {
-                act,
-                officer: Some("asha".into()),
-            })
-            .await;
-        assert_eq!(cases_in(&approve(&board).await), json!([[[2], true]]));
-        assert_eq!(
-            listed(&board, "asha", "all=true").await,
-            json!([["unfair-means", [2], outcome]])
-        );
-    }
-    board.stop().await;
-}
-
 fn adjustment(effect: &Value) -> Value {
     json!({ "effect": effect, "reason": "High Court" })
 }

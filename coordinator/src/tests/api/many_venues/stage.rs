@@ -240,7 +240,7 @@ impl Stage {
             batch: batch_of("tet"),
             order_secret: Hash::ZERO,
         };
-        self.propose([Command::CreateSitting(sitting)]).await;
+        self.propose([cluster::samples::plan(sitting)]).await;
         self.propose([Command::Release {
             paper: PAPER,
             key: [1; 32],

@@ -18,13 +18,13 @@ use crate::{
 };
 
 /// The names of the golden commands that are refused whatever the state holds. The golden plans are all by batch.
-const RETIRED: &str = "CorrectNames CreateSitting Enrol EnrolPastWithdrawn ImportCandidates MoveLater \
+const RETIRED: &str = "CorrectKey CorrectNames CreateSitting Enrol EnrolPastWithdrawn ImportCandidates MoveLater \
     PlanPastWithdrawn PlanSitting PlanWithReserve RecordScoreInputs RecordScores RemoveCandidate \
     RestoreCandidate SetChoices SetNeeds SetSeats Act.AddOfficer Act.AppointOfficer Act.Deal Act.DealShares \
     Act.DismissOfficer Act.RemoveOfficer Results.Order";
 
 /// The further golden commands that are refused if their sitting or paper is by batch.
-const BY_BATCH: &str = "AssignMarks CorrectKey DecideReview Release Reopen SetTolerance WithdrawMarks \
+const BY_BATCH: &str = "AssignMarks DecideReview Release Reopen SetTolerance WithdrawMarks \
     Act.CorrectKey Act.Release Act.Resit Act.Schedule Change.MoreTime Change.Move Change.Notice Change.Paper \
     Change.StartLate Countersigned.Command Plans.Replan Shares.Deal Shares.Fetch";
 

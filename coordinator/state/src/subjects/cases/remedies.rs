@@ -33,18 +33,14 @@ pub(super) struct Remedies<'a> {
 }
 
 impl State {
-    /// Returns the cases that a new order should name, or `None` below cluster level 10, where orders cannot name
-    /// cases.
+    /// Returns the cases that a new order should name.
     ///
     /// An order to withhold or disqualify names its candidates' cases (at most the `ORDER_CASES_MAX` gravest), except
     /// those ended by a resit or a dismissal. A reinstatement names none: it may concern only missing documents, and
     /// must not clear the candidate of anything else.
-    pub fn cases_to_name(&self, exam: ExamId, order: &Order, now: Instant) -> Option<BTreeSet<CaseId>> {
-        if self.level() < 10 {
-            return None;
-        }
+    pub fn cases_to_name(&self, exam: ExamId, order: &Order, now: Instant) -> BTreeSet<CaseId> {
         match order.kind {
-            Hold::Reinstate => return Some(BTreeSet::new()),
+            Hold::Reinstate => return BTreeSet::new(),
             Hold::Withhold | Hold::Disqualify => {}
         }
         let mut gravest_first = BTreeSet::new();
@@ -61,13 +57,11 @@ impl State {
                 }
             }
         }
-        Some(
             gravest_first
                 .into_iter()
                 .take(ORDER_CASES_MAX)
                 .map(|(_, id)| id)
-                .collect(),
-        )
+                .collect()
     }
 
     /// Previews the order `new`: returns its candidates' cases that it would decide or leave open, gravest first.

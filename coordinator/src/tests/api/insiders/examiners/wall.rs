@@ -145,7 +145,7 @@ fn console_routes() -> Vec<(reqwest::Method, &'static str)> {
         let (kind, rest) = line.trim().split_once(" \"")?;
         let method = match kind {
             "Get" => reqwest::Method::GET,
-            "Post" | "Upload" | "Roster" => reqwest::Method::POST,
+            "Post" | "Upload" | "List" => reqwest::Method::POST,
             _ => return None,
         };
         Some((method, rest.split_once('"')?.0))

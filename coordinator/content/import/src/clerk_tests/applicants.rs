@@ -117,9 +117,14 @@ fn lists_that_were_lost_or_can_mean_two_things_are_refused_with_what_to_do() {
 }
 
 #[test]
-fn what_stands_below_the_list_and_what_nobody_needs_are_left_out() {
+fn a_total_is_refused_and_a_signature_and_what_nobody_needs_are_left_out() {
     let total = rendered("total-and-signature.xlsx");
-    assert!(total.starts_with("270121 Asha Patil"), "{total}");
+    let lines = [
+        "270121 Asha",
+        "270122 Ramesh",
+        "does not look like a candidate's row",
+    ];
+    assert_refused("total-and-signature.xlsx", &total, &lines);
     let list = read("mobile-numbers.csv");
     assert_eq!(
         (list.rows.len(), list.passed_over),

@@ -57,11 +57,11 @@ const APPLICANTS: [(&str, &str); 10] = [
     ("electives", "Elective|Optional Subjects"),
     (
         "skip",
-        "Father's Name|School Name|Name of the School|वडिलांचे नाव|शाळेचे नाव|E-mail ID|Sr. No.|अ.क्र.|UDISE code",
+        "Father's Name|School Name|Name of the School|वडिलांचे नाव|शाळेचे नाव|E-mail ID|Sr. No.|अ.क्र.|UDISE code|School District",
     ),
     (
         "?",
-        "No.|ID|User Name|Scribe Name|School District|School Medium|Disability Category|Centre Code|Teacher/School Name|No. of Students",
+        "No.|ID|User Name|Scribe Name|School Medium|Disability Category|Centre Code|Teacher/School Name|No. of Students",
     ),
 ];
 

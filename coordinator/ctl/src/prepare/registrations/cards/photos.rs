@@ -93,7 +93,7 @@ mod tests {
                 file_name: String::new(),
                 photo_names: names.map(str::to_owned).into(),
             };
-            photos.attach(&mut ready).unwrap();
+            photos.attach(&mut ready);
             ready.card.photo.unwrap_or_default()
         });
         assert_eq!(found, ["TET_7.JPG", "2.heic", ""]);

@@ -9,6 +9,8 @@ use serde::{Deserialize, Serialize};
 pub enum ReasonKind {
     /// The disk lacks room or inodes.
     Disk,
+    /// A sitting requires another version of the program.
+    Version,
     /// The node is new, and has not caught up with its peer.
     Peer,
     /// Nobody has confirmed the clock since the machine was off.

@@ -233,6 +233,7 @@ fn not_ready(kind: Option<ReasonKind>, reason: &str) -> Finding {
         ReasonKind::Certificate => RENEW,
         ReasonKind::WebCertificate => "sudo parikshactl web renew --help",
         ReasonKind::Peer => IMPORT,
+        ReasonKind::Version => "sudo pariksha-node upgrade --back",
         ReasonKind::Disk => "df -h /var/lib/pariksha-node; df -i /var/lib/pariksha-node",
         ReasonKind::Other => "sudo pariksha-node status",
     };

@@ -5,7 +5,7 @@ use std::sync::PoisonError;
 
 use protocol::{
     feed::PaperNotice,
-    gate::{SittingGate, extra_times_hash, outline_hash},
+    gate::{SittingGate, Version, extra_times_hash, outline_hash},
     hash::Hash,
     ids::SittingId,
     time::Instant,
@@ -24,6 +24,7 @@ pub(super) struct Readiness {
 #[derive(Debug, Clone, Default)]
 struct Findings {
     wrong: Vec<String>,
+    too_new: Vec<String>,
     lists: Vec<(SittingId, Hash)>,
 }
 
@@ -31,6 +32,11 @@ impl Feed {
     /// Returns the reasons why this node cannot serve sittings that have not closed yet.
     pub fn not_ready(&self, now: Instant) -> Vec<String> {
         self.findings(now).wrong
+    }
+
+    /// Returns a reason for each unclosed sitting that the board has limited to earlier versions of this program.
+    pub fn too_new(&self, now: Instant) -> Vec<String> {
+        self.findings(now).too_new
     }
 
     /// Returns the unclosed sittings whose candidates and extra times match the hash that the centre sent, in the form
@@ -92,8 +98,19 @@ fn examine(catalogue: &Catalogue, now: Instant) -> Findings {
             )
         });
         findings.wrong.extend(wrong);
+        findings.too_new.extend(too_new(gate));
     }
     findings
+}
+
+fn too_new(gate: &SittingGate) -> Option<String> {
+    let (own, max) = (env!("CARGO_PKG_VERSION"), &gate.versions.max);
+    (own.parse::<Version>().ok()? > max.parse().ok()?).then(|| {
+        format!(
+            "sitting {}: this program is {own}, {max} or older is required: install that",
+            gate.sitting
+        )
+    })
 }
 
 fn failures(

@@ -65,6 +65,8 @@ impl Service {
         }
         let unmet = deps.feed.not_ready(deps.time.now());
         reasons.extend(unmet.into_iter().map(of(ReasonKind::Other)));
+        let too_new = deps.feed.too_new(deps.time.now());
+        reasons.extend(too_new.into_iter().map(of(ReasonKind::Version)));
         reasons.extend(self.peer_reason(&catalogue).map(of(ReasonKind::Peer)));
         reasons.extend(clock_reason(&deps.time).map(of(ReasonKind::Clock)));
         reasons.extend(

@@ -23,7 +23,7 @@ impl State {
     }
 
     /// Whether the cluster's level supports accounts, changes to sittings and the hash-chained audit log.
-    pub fn has_accounts(&self) -> bool {
+    pub(crate) fn has_accounts(&self) -> bool {
         self.registry.has_accounts()
     }
 

@@ -17,7 +17,7 @@ use serde::{Deserialize, Serialize};
 use super::attempt_summary::{AnswerDigests, AttemptSummary, Participation, named};
 use crate::{retired::scores::ScoreSetKey, state::State};
 
-const NOT_SCORED: &str = "the sitting is not scored yet";
+const NOT_SCORED: &str = "the sitting has no result until an exam is closed with it";
 const OUTDATED: &str = "the scores of the sitting are out of date";
 
 #[derive(Debug, Clone, Serialize, Deserialize, PartialEq, Eq)]
@@ -321,7 +321,10 @@ impl ReconciliationDraft {
                 // A review decision also changes the digest, so skip such attempts. The coordinator's check for
                 // outdated scores covers them.
                 if decisions.items_of(of).next().is_none() && row.digest != counted.digest(policy) {
-                    counts.differs(id, score_again(policy));
+                    counts.differs(
+                        id,
+                        "was scored before all answers were in; only an exam's result counts the others",
+                    );
                 }
             }
             None if on_sheet.is_some() => counts.scored += u64::from(started && counted.has_started),
@@ -379,13 +382,4 @@ impl ReconciliationDraft {
 
 fn district_of_node(state: &State, node: NodeId) -> DistrictId {
     state.node(node).map_or(DistrictId(0), |row| row.district)
-}
-
-fn score_again(policy: LatePolicy) -> &'static str {
-    match policy {
-        LatePolicy::InTimeOnly => "was scored before all answers were in; score the sitting again",
-        LatePolicy::CountLate => {
-            "was scored before all answers were in; score the sitting again, counting late answers as before"
-        }
-    }
 }

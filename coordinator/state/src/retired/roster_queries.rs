@@ -5,7 +5,7 @@ use std::ops::Bound;
 use protocol::{
     choices::Choices,
     hall::Seat,
-    ids::{CandidateId, DistrictId, SittingId},
+    ids::{CandidateId, DistrictId},
     needs::Needs,
     roster::Candidate,
     sitting::Sitting,

@@ -106,13 +106,11 @@ impl From<DistrictId> for Audience {
 
 impl RetirementRow {
     fn changed_at(&self, key: DocumentKey) -> Option<&Revision> {
-        match key {
-            DocumentKey::Entrants(exam, _) => self.exams.get(&exam),
-            _ => {
-                let of_sitting = key.sitting().and_then(|id| self.sittings.get(&id));
-                of_sitting.or_else(|| self.papers.get(&key.paper()?))
-            }
+        if let DocumentKey::Entrants(exam, _) = key {
+            return self.exams.get(&exam);
         }
+        let of_sitting = key.sitting().and_then(|id| self.sittings.get(&id));
+        of_sitting.or_else(|| self.papers.get(&key.paper()?))
     }
 }
 

@@ -38,7 +38,7 @@ pub enum Change {
     MoreTime(u32) = 2,
     /// Switches the candidates who have not begun to this paper.
     Paper(PaperRef) = 3,
-    /// Cancels the sitting: no more attempts can begin, and it counts in no merit list.
+    /// Cancels the sitting: no more attempts can begin, and it counts in no result.
     Cancel = 4,
     /// Shows this message to the sitting's candidates.
     Notice(Message) = 5,

@@ -57,11 +57,11 @@ impl State {
                 }
             }
         }
-            gravest_first
-                .into_iter()
-                .take(ORDER_CASES_MAX)
-                .map(|(_, id)| id)
-                .collect()
+        gravest_first
+            .into_iter()
+            .take(ORDER_CASES_MAX)
+            .map(|(_, id)| id)
+            .collect()
     }
 
     /// Previews the order `new`: returns its candidates' cases that it would decide or leave open, gravest first.

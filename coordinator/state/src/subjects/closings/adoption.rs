@@ -18,6 +18,9 @@ use crate::{
     state::State,
 };
 
+/// From this level, a sitting that was cancelled or whose paper was withdrawn can be adopted before its planned close.
+const CALLED_OFF_LEVEL: u16 = 13;
+
 impl State {
     pub fn adopting(&self, exam: ExamId) -> impl Iterator<Item = SittingId> {
         let all = self.subjects.closings.adopting.iter();
@@ -86,7 +89,9 @@ impl State {
             if sitting.exam().is_some() || self.subjects.closings.adopting.contains(id) {
                 return refused(format!("sitting {id} is in an exam already"));
             }
-            if at < self.last_close(sitting) {
+            let is_called_off =
+                self.level() >= CALLED_OFF_LEVEL && !self.all_terms(sitting).any(|terms| terms.takes_place());
+            if at < self.last_close(sitting) && !is_called_off {
                 return refused(format!("sitting {id} has not closed yet"));
             }
         }

@@ -33,7 +33,6 @@ impl Named for CaseKind {
             Self::Speed => t("cases.speed"),
             Self::SatElsewhere => t("cases.sat_elsewhere"),
             Self::Unlocked => t("cases.unlocked"),
-            Self::Unknown => t("cases.other"),
         }
     }
 }
@@ -42,7 +41,7 @@ impl Named for Door {
     fn name(self) -> Text {
         match self {
             Self::BegunAbsent => t("halls.begun_absent"),
-            Self::BegunUnmarked | Self::Unknown => t("halls.begun_unmarked"),
+            Self::BegunUnmarked => t("halls.begun_unmarked"),
             Self::NotBegun => t("halls.present_not_begun"),
         }
     }

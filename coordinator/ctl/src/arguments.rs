@@ -207,11 +207,11 @@ pub(super) enum Command {
 const REPLACED: [(&str, &str); 3] = [
     (
         "roster",
-        "Instead of `roster`, import an exam's applicants: parikshactl candidate import FILE --exam EXAM",
+        "Instead of `roster`, use `parikshactl candidate import FILE --exam EXAM`, and `candidate cards`.",
     ),
     (
         "result",
-        "Instead of `result`, use `parikshactl exam results`. `parikshactl sitting export` writes stored scores.",
+        "Instead of `result`, use `parikshactl exam results`. `sitting` has `analyse`, `reconcile`, and `export` for stored scores.",
     ),
     (
         "officer",

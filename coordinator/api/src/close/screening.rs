@@ -147,7 +147,7 @@ impl LeadCase {
             Some(CaseOutcome::Disqualified) => "disqualified",
             Some(CaseOutcome::Reinstated) => "reinstated",
             Some(CaseOutcome::Dismissed) => "nothing follows",
-            Some(CaseOutcome::Resit | CaseOutcome::Unknown) => "decided",
+            Some(CaseOutcome::Resit) => "decided",
         }
     }
 }

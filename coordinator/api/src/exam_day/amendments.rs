@@ -89,7 +89,7 @@ pub enum Change {
         /// The paper's version, such as `2v1`.
         paper: String,
     },
-    /// Nobody begins any more, and merit lists leave these candidates out. All answers are kept.
+    /// Nobody begins any more, and these candidates get no marks for it. All answers are kept.
     Cancel,
     /// Shows a message to the sitting's candidates until the sitting ends.
     Notice {
@@ -229,9 +229,6 @@ pub enum PreviewWarningKind {
     ResultsHidden,
     /// Whoever stays away from a resit keeps their first attempt, unless an order annuls it.
     FirstAttemptCounts,
-    /// A warning of a newer version.
-    #[serde(other)]
-    Unknown,
 }
 
 /// A sitting with all its changes and notices.
@@ -286,9 +283,6 @@ pub enum SittingAction {
     Paper,
     /// Cancel it.
     Cancel,
-    /// An action of a newer version.
-    #[serde(other)]
-    Unknown,
 }
 
 /// One approved change.

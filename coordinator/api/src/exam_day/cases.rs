@@ -125,9 +125,6 @@ pub enum CaseKind {
     /// An attempt was begun at other nodes than those that serve the candidate's registered exam centre. `text` names
     /// both places.
     SatElsewhere,
-    /// A kind of a newer version.
-    #[serde(other)]
-    Unknown,
 }
 
 /// The details that a report of unfair means has besides the account of what happened.
@@ -189,9 +186,6 @@ pub enum CaseOutcome {
     Reinstated,
     /// The case was dismissed: no action follows, or no further action.
     Dismissed,
-    /// An outcome of a newer version.
-    #[serde(other)]
-    Unknown,
 }
 
 /// A request to dismiss cases.
@@ -249,7 +243,6 @@ impl fmt::Display for CaseKind {
             Self::Speed => "lead: very fast",
             Self::SatElsewhere => "began at another place",
             Self::Unlocked => "computer without a lock",
-            Self::Unknown => "other",
         })
     }
 }

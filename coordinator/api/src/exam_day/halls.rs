@@ -136,9 +136,6 @@ pub enum Door {
     BegunUnmarked,
     /// The candidate is marked present, but had not begun when the sitting closed.
     NotBegun,
-    /// A finding of a newer version.
-    #[serde(other)]
-    Unknown,
 }
 
 impl fmt::Display for Door {
@@ -147,7 +144,6 @@ impl fmt::Display for Door {
             Self::BegunAbsent => "began, although marked absent",
             Self::BegunUnmarked => "began without being marked present",
             Self::NotBegun => "marked present, but never began",
-            Self::Unknown => "the mark and the exam disagree",
         })
     }
 }

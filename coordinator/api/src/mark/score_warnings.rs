@@ -31,6 +31,8 @@ pub enum WarningKind {
     Decisions,
     /// The paper was withdrawn.
     Withdrawn,
+    /// An exam server has not delivered the sitting, and may have more answers.
+    Unheard,
     /// The sitting was cancelled in some districts or venues, or in all.
     Cancelled,
     /// Some candidates sat a reserve paper, whose results are under another sitting number.

@@ -208,9 +208,6 @@ pub enum ExamStatus {
     /// An older sitting that was not loaded from the disk, so its counts are meaningless. Request the sitting by its
     /// number to load it.
     Archived,
-    /// A status that only a newer version knows.
-    #[serde(other)]
-    Unknown,
 }
 
 /// One step of a candidate's exam.
@@ -242,7 +239,6 @@ pub enum ExamEventKind {
     },
     /// The exam was opened again after a hand-in.
     Reopened,
-    /// An event that only a newer version knows.
-    #[serde(other)]
-    Unknown,
+    /// Something that staff did or saw in the hall. The API lists those apart, in `hall_entries`.
+    HallEntry,
 }

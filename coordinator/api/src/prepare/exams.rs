@@ -214,9 +214,6 @@ pub enum ExamAction {
     ReplacePaper,
     /// Plan a make-up (a resit) of a class test.
     MakeUp,
-    /// An action that only a newer version knows.
-    #[serde(other)]
-    Unknown,
 }
 
 /// How far an exam has come. During its preparation, this is the first step that is not done yet.
@@ -245,9 +242,6 @@ pub enum ExamStep {
     Closing,
     /// Its answer sheets are signed, so its sittings can be marked and scored.
     Closed,
-    /// A step that only a newer version knows.
-    #[serde(other)]
-    Unknown,
 }
 
 /// An exam with the details that require reading all its registrations.
@@ -367,9 +361,6 @@ pub enum ExamProblemKind {
     Elective,
     /// Their admit card is outdated.
     Card,
-    /// A kind of problem that only a newer version knows.
-    #[serde(other)]
-    Unknown,
 }
 
 /// How full a venue is in one sitting.

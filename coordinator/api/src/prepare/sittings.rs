@@ -319,9 +319,6 @@ pub enum PlanWarning {
     /// In an exam, its paper or its reserve paper repeats questions from a paper that was sat, or whose answer key has
     /// been readable.
     RepeatedQuestions(RepeatedQuestions),
-    /// A warning that only a newer version knows.
-    #[serde(other)]
-    Unknown,
 }
 
 /// The overlap between a paper and earlier papers whose answers candidates may know. It names no question, because the

@@ -165,9 +165,6 @@ pub enum ResultStep {
     AwaitObjections,
     /// The final result is published, and nothing waits.
     Done,
-    /// A step that only a newer version knows.
-    #[serde(other)]
-    Unknown,
 }
 
 /// One version of an exam's rules.

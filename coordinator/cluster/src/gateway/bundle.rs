@@ -101,7 +101,7 @@ pub fn settled_feed(state: &State, site: Site, now: Instant) -> Option<Snapshot>
 
 fn is_settled(state: &State, site: Site, now: Instant) -> bool {
     let unchecked = state.unchecked_papers();
-    let has_key = !state.has_accounts() || state.telephone_key(site).is_some();
+    let has_key = state.telephone_key(site).is_some();
     let mut coming = state
         .terms_in(site)
         .filter(|terms| now < terms.closes() && state.sites_of(terms.planned).any(|other| other == site))

@@ -32,12 +32,9 @@ fn progress(test: &TestRow) -> (&'static str, Text) {
         ExamStep::Over | ExamStep::Closing => ("open", t("tests.is_over")),
         ExamStep::Running => ("open", t("tests.is_under_way")),
         ExamStep::Ready => ("later", t("tests.is_ready")),
-        ExamStep::Import
-        | ExamStep::Plan
-        | ExamStep::Allot
-        | ExamStep::Cards
-        | ExamStep::Release
-        | ExamStep::Unknown => ("look", t("tests.is_not_ready")),
+        ExamStep::Import | ExamStep::Plan | ExamStep::Allot | ExamStep::Cards | ExamStep::Release => {
+            ("look", t("tests.is_not_ready"))
+        }
     }
 }
 

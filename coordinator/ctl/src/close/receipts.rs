@@ -137,7 +137,6 @@ fn later_line(LaterAnswer { item, status }: LaterAnswer) -> String {
         LaterAnswerStatus::UnderReview => "Both are under review: see `parikshactl marks review`",
         LaterAnswerStatus::Counts => "Officers decided that the later one counts",
         LaterAnswerStatus::DoesNotCount => "Officers decided that the later one does not count",
-        LaterAnswerStatus::Unknown => "A newer parikshactl says what became of it",
     };
     format!("\nquestion {item} has two answers: another exam server had acknowledged a later one. {then}")
 }

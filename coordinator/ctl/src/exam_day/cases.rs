@@ -242,7 +242,7 @@ fn status(case: &Case) -> String {
         (CaseOutcome::Disqualified, _) => "disqualified".into(),
         (CaseOutcome::Reinstated, _) => "reinstated".into(),
         (CaseOutcome::Dismissed, _) => "dismissed".into(),
-        (CaseOutcome::Resit | CaseOutcome::Unknown, _) => "decided".into(),
+        (CaseOutcome::Resit, _) => "decided".into(),
     }
 }
 

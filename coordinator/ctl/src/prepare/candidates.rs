@@ -341,7 +341,6 @@ fn exam(exam: &CandidateExam, current_name: &str) -> String {
         ExamStatus::Open => "begun, not handed in",
         ExamStatus::HandedIn => "handed in",
         ExamStatus::Archived => &format!("add --sitting {} to read it", exam.sitting),
-        ExamStatus::Unknown => "needs a newer parikshactl",
     };
     let mut fields = vec![(
         "open",
@@ -354,7 +353,7 @@ fn exam(exam: &CandidateExam, current_name: &str) -> String {
             ExamEventKind::LastAnswer => ("last answer", ""),
             ExamEventKind::HandedIn { by } => ("handed in", handed_in_by(by)),
             ExamEventKind::Reopened => ("reopened", ""),
-            ExamEventKind::Unknown => ("other", ", needs a newer parikshactl"),
+            ExamEventKind::HallEntry => ("hall", ""),
         };
         (what, times::shown(event.at) + how)
     }));

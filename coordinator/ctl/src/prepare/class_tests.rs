@@ -35,7 +35,6 @@ use self::arguments::{MakeUpOptions, Settings};
 use super::release::summary;
 use crate::{client::Client, exam_day::halls, failure::Failure, mark::corrections, output::Output, times};
 
-#[expect(clippy::too_many_lines, reason = "a table with one entry for each command")]
 pub(crate) async fn run(command: TestCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     match command {
         TestCommand::Create(options) => create::run(*options, client, output).await,

@@ -63,19 +63,25 @@ impl Handler for FinishUpgrade {
 
 /// Describes each sitting by batch that is not over. This version cannot hold one, so the upgrade waits for them.
 pub(super) fn open_by_batch(service: &Service) -> Vec<String> {
-    let describe = |one: &Sitting| {
+    let now = service.now();
+    let describe = |state: &State, one: &Sitting| {
+        let closes = state.last_close(one);
+        let remedy = if closes <= now {
+            let over = state
+                .zone()
+                .format(closes.plus_ms(one.duration_ms.into()), "%-d %b %H:%M");
+            format!("Wait until {over}, when the longest extra time would end")
+        } else {
+            "Hold it with the version before. To end it now, cancel it, or withdraw its paper if somebody has sat it".to_owned()
+        };
         format!(
-            "sitting {} ({}) is planned by batch and is not over, and this version cannot hold it. Hold it with the \
-             version before, or cancel it and plan it in an exam",
+            "sitting {} ({}) is planned by batch, which this version cannot hold, and is not over. {remedy}",
             one.id, one.title
         )
     };
     let all = |state: &State| {
-        state
-            .open_sittings_by_batch(service.now())
-            .into_iter()
-            .map(describe)
-            .collect()
+        let open = state.open_sittings_by_batch(now);
+        open.into_iter().map(|one| describe(state, one)).collect()
     };
     service.centre.read(all)
 }

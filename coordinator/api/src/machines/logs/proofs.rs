@@ -77,9 +77,6 @@ pub enum LaterAnswerStatus {
     Counts,
     /// Officers chose the other answer.
     DoesNotCount,
-    /// A status that only a newer version knows.
-    #[serde(other)]
-    Unknown,
 }
 
 /// The result of checking a receipt.

@@ -29,7 +29,9 @@ impl Cluster {
 
 /// Returns the command that plans a sitting of [`samples::PAPER`] outside any exam.
 pub(super) fn sitting(title: &str, opens: Instant, closes: Instant) -> Command {
-    let Command::PlanSitting { mut sitting, .. } = samples::sitting("none", samples::PAPER, title, opens, closes) else {
+    let Command::PlanSitting { mut sitting, .. } =
+        samples::sitting("none", samples::PAPER, title, opens, closes)
+    else {
         unreachable!("the sample is a plan");
     };
     sitting.batch.clear();

@@ -127,7 +127,7 @@ fn status(case: &Case) -> Text {
         Some(CaseOutcome::Withheld) => t("results.withheld"),
         Some(CaseOutcome::Disqualified) => t("results.disqualified"),
         Some(CaseOutcome::Reinstated) => t("cases.reinstated"),
-        Some(CaseOutcome::Dismissed | CaseOutcome::Unknown) => t("cases.nothing_follows"),
+        Some(CaseOutcome::Dismissed) => t("cases.nothing_follows"),
     }
 }
 

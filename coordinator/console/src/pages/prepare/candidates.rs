@@ -148,13 +148,13 @@ fn permille(minutes: u16) -> u16 {
 }
 
 /// Merges an attempt's events and the entries made in the hall, as `(time, kind, text)` in time order. Only the hall's
-/// entries have a text, and their kind is `Unknown`.
+/// entries have a text, and their kind is `HallEntry`.
 fn timeline(exam: &CandidateExam) -> Vec<(i64, ExamEventKind, &str)> {
     let steps = exam.events.iter().map(|event| (event.at, event.kind, ""));
     let entries = exam
         .hall_entries
         .iter()
-        .map(|entry| (entry.at, ExamEventKind::Unknown, entry.what.as_str()));
+        .map(|entry| (entry.at, ExamEventKind::HallEntry, entry.what.as_str()));
     let mut all: Vec<_> = steps.chain(entries).collect();
     all.sort_by_key(|(at, ..)| *at);
     all
@@ -311,14 +311,6 @@ async fn new_code(cx: &Context, candidate: CandidateId) -> PageResult {
         .outdates_card;
     let code = export::cards::in_groups(&code.replace('-', ""));
     Reply::fragment(&NewCode { code, outdates_card })
-}
-
-fn parse_medium(name: &str) -> Result<String, ServiceError> {
-    match Language::named(name) {
-        Some(language) => Ok(language.code.to_owned()),
-        None if name.is_empty() => Ok(String::new()),
-        None => Err(ServiceError::bad_request(t("candidates.write_medium_as_name"))),
-    }
 }
 
 fn parse_electives(names: &str) -> Result<Electives, ServiceError> {

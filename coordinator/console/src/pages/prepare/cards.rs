@@ -8,7 +8,7 @@ use export::cards::{Addresses, CardRun, Codes, LeftOut, ReadyCard, Tally};
 use import::mapping::ColumnMapping;
 use ops_api::{
     InputError, SittingRow,
-    machines::{districts::ListDistricts, members::ListNodes},
+    machines::members::ListNodes,
     prepare::{
         board::GetBoard,
         cards::{CardSelection, PlanCards, VenueCards},

@@ -52,7 +52,6 @@ fn step(step: ExamStep) -> &'static str {
         ExamStep::Over => "close the exam",
         ExamStep::Closing => "wait for the answer sheets",
         ExamStep::Closed => "read or publish the results",
-        ExamStep::Unknown => "needs a newer parikshactl",
     }
 }
 
@@ -84,7 +83,6 @@ pub(super) fn next_step(exam: &ExamRow) -> String {
                 "exam results {name}; `exam publish {name} --stage STAGE` declares them, and `exam exception list {name}` shows what does not count"
             )
         }
-        ExamStep::Unknown => return step(exam.step).to_owned(),
     };
     format!("{}: parikshactl {command}", step(exam.step))
 }

@@ -65,6 +65,5 @@ pub(super) fn describe(warning: &PlanWarning, row: &SittingRow) -> String {
         PlanWarning::OutdatedCards { candidates } => {
             format!("the admit cards of {candidates} have the old times; make them again")
         }
-        PlanWarning::Unknown => "the main server has a warning that needs a newer parikshactl".to_owned(),
     }
 }

@@ -324,7 +324,7 @@ fn warn_of_candidates(preview: &mut AmendmentPreview, change: &Change, begun: u6
         ),
         Change::Cancel => {
             let text = format!(
-                "a cancellation is final. Candidates who have begun, and whose results leave the merit list: {begun}"
+                "a cancellation is final. Candidates who have begun, and get no marks for it: {begun}"
             );
             return warn(preview, Kind::Final, text);
         }

@@ -3,6 +3,7 @@
 
 use std::time::Duration;
 
+use cluster::raft::ProposeError;
 use daemon::{CancellationToken, Clock as _};
 use protocol::ids::SittingId;
 use state::{Command, State, SubjectCommand, deliveries::DeliveryCommand, held_marks::HeldMarksCommand};
@@ -57,7 +58,11 @@ async fn carry_out(service: &Service, commands: Vec<DeliveryCommand>) -> Result<
             && let Some(outage) = service.centre.read(|state| outage(service, state, sitting))
         {
             let outage = Command::Subject(SubjectCommand::HeldMarks(outage));
-            service.centre.propose("coordinator", outage).await?;
+            match service.centre.propose("coordinator", outage).await {
+                // Only this batch must wait for the upgrade's finish.
+                Err(ProposeError::UpgradeNotFinished(_)) => continue,
+                noted => noted?,
+            };
         }
         let command = Command::Subject(SubjectCommand::Deliveries(command));
         service.centre.propose("coordinator", command).await?;

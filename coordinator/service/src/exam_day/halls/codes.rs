@@ -24,7 +24,9 @@ impl Handler for ReplaceHallCode {
         let worker = service.clone();
         let mut halls = blocking::run(move || {
             let ids = worker.centre.read(|state| current_candidates(state, now));
-            sheets::halls(&worker, &ids, |one| one.district == district)
+            sheets::halls(&worker, &ids, |one| {
+                one.district == district && one.group.exam().is_some()
+            })
         })
         .await?;
         let hall = find(&halls.keys().map(|(_, hall)| hall).collect::<Vec<_>>(), &hall)?;

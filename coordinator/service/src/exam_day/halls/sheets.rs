@@ -56,6 +56,7 @@ impl Handler for MakeHallSheets {
         let is_wanted = move |one: &Entrant<'_>| {
             let span = one.group.exam().and_then(|exam| timetable.span(exam));
             is_wanted(one.district)
+                && one.group.exam().is_some()
                 && one.district != DistrictId(0)
                 && span.is_none_or(|span| first <= span.until)
         };
@@ -80,9 +81,9 @@ impl Handler for MakeHallSheets {
     }
 }
 
-/// Groups the candidates `ids` by hall, keeping only the registrations that satisfy `is_wanted`. It
-/// reads in chunks, so that the state's lock never delays applying Raft entries for long. The people of examiners'
-/// tests are in no hall of the board.
+/// Groups the candidates `ids` by hall, keeping only the registrations and entries of an old roster that satisfy
+/// `is_wanted`. It reads in chunks, so that the state's lock never delays applying Raft entries for long. The people of
+/// examiners' tests are in no hall of the board.
 pub(crate) fn halls(
     service: &Service,
     ids: &[CandidateId],
@@ -92,8 +93,7 @@ pub(crate) fn halls(
     for ids in ids.chunks(CANDIDATES_AT_ONCE) {
         service.centre.read(|state| {
             let all = ids.iter().flat_map(|id| state.entrants(*id));
-            let of_board =
-                all.filter(|one| one.group.exam().is_some() && !state.is_examiners_exam(one.group.exam()));
+            let of_board = all.filter(|one| !state.is_examiners_exam(one.group.exam()));
             for one in of_board.filter(|one| !one.is_removed && is_wanted(one)) {
                 let hall = state.seat_of(&one).map_or_default(|seat| seat.hall.clone());
                 halls

@@ -374,8 +374,10 @@ mod tests {
 
     #[test]
     fn a_drill_counts_for_30_days_and_until_a_node_or_an_address_changes() {
-        let mut checkup = Checkup::default();
-        checkup.drill = Some((Instant(0), THEN));
+        let checkup = Checkup {
+            drill: Some((Instant(0), THEN)),
+            ..Checkup::default()
+        };
         let why = |drilled: &[u32], addresses, days| {
             let said = said(drilled, Some(checkup.clone()));
             drill(&pair(), &said, addresses, Instant(days * DAY_MS)).unwrap_or_default()

@@ -8,13 +8,17 @@ use protocol::{
     ids::{AttemptKey, ItemNo, SittingId},
     merge::LatePolicy,
     sitting::Sitting,
+    time::Instant,
 };
 use state::{
     ScoreSetKey, ScriptId, State, Terms,
     irregularities::{Irregularity, Kind},
 };
 
-use crate::{Service, ServiceError, blocking, query::CANDIDATES_AT_ONCE};
+use crate::{
+    Service, ServiceError, blocking,
+    query::{CANDIDATES_AT_ONCE, shortfalls},
+};
 
 /// Returns all warnings about a set, starting with those that make it out of date.
 pub(crate) async fn of_set(service: &Service, set: ScoreSetKey) -> Result<Vec<ScoreWarning>, ServiceError> {
@@ -25,6 +29,7 @@ pub(crate) async fn of_set(service: &Service, set: ScoreSetKey) -> Result<Vec<Sc
             warnings.extend(changed_inputs(state, set));
             warnings.extend(of_board(state, set.sitting));
             warnings.extend(irregular(state, set));
+            warnings.extend(undelivered(state, set.sitting, service.now()));
         });
         warnings.sort_by_key(|warning| warning.kind);
         Ok(warnings)
@@ -36,6 +41,10 @@ pub(crate) async fn of_set(service: &Service, set: ScoreSetKey) -> Result<Vec<Sc
 /// Returns a warning if answers count now that are not the scored ones. Blocks the thread.
 fn other_answers(service: &Service, set: ScoreSetKey) -> Result<Option<ScoreWarning>, ServiceError> {
     let (sitting, mut count) = (set.sitting, 0);
+    let have_logs_grown = service.centre.read(|state| {
+        let record = state.score_record(set);
+        record.is_none_or(|then| then.inputs.logs != state.score_inputs(sitting).logs)
+    });
     let _scores = service.centre.load_scores(sitting)?;
     let loaded = service.centre.load_counted_blocking(sitting)?;
     for some in loaded
@@ -46,14 +55,16 @@ fn other_answers(service: &Service, set: ScoreSetKey) -> Result<Option<ScoreWarn
             let mut all = attempts.counting_of(some, set.policy);
             all.retain(|(candidate, attempt)| {
                 let candidate = *candidate;
-                // A decision on an answer under review changes the scored digest too, so it cannot be compared then.
+                let digest = state.score(set, candidate).map(|row| row.digest);
+                // A decision on an answer under review changes the scored digest too. For such an attempt, it is only
+                // known whether the sitting's logs have grown since.
                 let is_decided = state
                     .decided_items(AttemptKey { sitting, candidate })
                     .next()
                     .is_some();
-                let score = state.score(set, candidate);
                 attempt.started.is_some()
-                    && score.is_none_or(|row| !is_decided && row.digest != attempt.digest(set.policy))
+                    && digest != Some(attempt.digest(set.policy))
+                    && (digest.is_none() || !is_decided || have_logs_grown)
             });
             all.len()
         });
@@ -62,7 +73,7 @@ fn other_answers(service: &Service, set: ScoreSetKey) -> Result<Option<ScoreWarn
         let who = plural::counted(count, "candidate has", "candidates have");
         ScoreWarning::new(
             WarningKind::Answers,
-            format!("{who} answers that were not scored"),
+            format!("{who} other answers than were scored"),
         )
     }))
 }
@@ -97,6 +108,12 @@ fn changed_inputs(state: &State, set: ScoreSetKey) -> impl Iterator<Item = Score
         .into_iter()
         .filter(|(has_changed, ..)| *has_changed)
         .map(|(_, kind, text)| ScoreWarning::new(kind, text))
+}
+
+fn undelivered(state: &State, sitting: SittingId, now: Instant) -> Option<ScoreWarning> {
+    let shortfalls = shortfalls::ended(state, state.original_of(sitting).ok()?, now);
+    let text = "not all exam servers have delivered it, so there may be more answers";
+    (!shortfalls.is_empty()).then(|| ScoreWarning::new(WarningKind::Unheard, text))
 }
 
 /// Returns whether a mark was given after the set was finished. It serves sets that have no record of their inputs.

@@ -116,6 +116,7 @@ fn exam(state: &State, id: CandidateId, sitting: &Sitting, now: Instant) -> Cand
             .to_owned(),
         status,
         can_reopen: status == ExamStatus::HandedIn
+            && sitting.exam().is_some()
             && !state.is_closed(sitting.id)
             && now.since_ms(terms.closes()) < REOPEN_WITHIN_MS,
         deadline: attempt.deadline().map(|deadline| deadline.0),

@@ -39,10 +39,14 @@ impl Handler for ExportCandidate {
             left_out: Vec::new(),
         };
         let (mut sittings, mut exams) = (Vec::new(), Vec::new());
+        let roster_name = export
+            .service
+            .centre
+            .read(|state| Some(state.entrant(None, id)?.name.to_owned()));
         for listed in std::mem::take(&mut record.exams) {
             // A later roster can give a candidate number to somebody else, so skip a sitting that has another name for
             // it. An exam's numbers are never reassigned.
-            if listed.exam.is_none() && listed.name != record.candidate.name {
+            if listed.exam.is_none() && Some(&listed.name) != roster_name.as_ref() {
                 export.left_out.push(format!(
                     "In sitting {} this number has another name, and may have been somebody else's. It is left out with the audit log up to its end.", listed.sitting
                 ));

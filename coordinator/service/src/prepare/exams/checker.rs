@@ -124,8 +124,8 @@ impl<'a> Checker<'a> {
 
     pub(super) fn check(&self, entry: RegistrationEntry) -> Result<Accepted, Fault> {
         let (state, timetable, number) = (self.state, &self.timetable, self.number_of(&entry)?);
-        let (access_code, patch) = (entry.access_code, entry.patch);
         let id = number.unwrap_or(NOBODY);
+        let (access_code, patch) = (entry.access_code, self.with_roster(id, entry.patch)?);
         let (key, row) = ((self.exam, id), state.registered(self.exam, id));
         let new = state
             .patched(timetable, key, &patch)
@@ -193,6 +193,24 @@ impl<'a> Checker<'a> {
             checked,
             concerned: concerned.unwrap_or_default(),
         })
+    }
+
+    /// For somebody who is only in an earlier version's roster, adds the extra time and needs that `patch` does not
+    /// name. It refuses somebody who was removed from that roster, because their access code would work again.
+    fn with_roster(&self, id: CandidateId, mut patch: Patch) -> Result<Patch, Fault> {
+        let state = self.state;
+        let Some(one) = state.entrant(None, id).filter(|_| state.exams_of(id).is_empty()) else {
+            return Ok(patch);
+        };
+        if one.is_removed {
+            let why = format!(
+                "candidate {id} was removed from the roster; leave the row out, or give them another number"
+            );
+            return Err(("number", why));
+        }
+        patch.extra_permille.get_or_insert(one.extra_permille);
+        patch.needs.get_or_insert_with(|| state.needs_of(&one));
+        Ok(patch)
     }
 
     fn code_hash(&self, id: CandidateId, code: &str) -> Result<Hash, Fault> {
@@ -268,7 +286,12 @@ impl<'a> Checker<'a> {
                 "name",
                 format!(
                     "this application or number is that of {name}, candidate {id}. If this is somebody else, give them another; \
-                     if it is the same person, correct their name first"
+                     if it is the same person, {}",
+                    if self.state.exams_of(id).is_empty() {
+                        "import them under that name, and then correct it"
+                    } else {
+                        "correct their name first"
+                    }
                 ),
             )),
             Some((name, _)) if known().all(|(name, _)| exams::fold(name) != exams::fold(&new.name)) => {

@@ -136,12 +136,10 @@ pub(crate) async fn import(
     };
     let (mut warnings, parts, skipped) = blocking::run(read).await??;
     let (count, mut sealed) = (parts.len(), Vec::new());
-    if count > 1 {
-        if version_of.is_some() {
-            return Err(ServiceError::bad_request(
-                "a file of more than 1,000 questions is a bank, and cannot be a version of a paper",
-            ));
-        }
+    if count > 1 && version_of.is_some() {
+        return Err(ServiceError::bad_request(
+            "a file of more than 1,000 questions is a bank, and cannot be a version of a paper",
+        ));
     }
     let mut explained = 0;
     for (place, part) in (1..).zip(parts) {

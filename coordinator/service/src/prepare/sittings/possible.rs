@@ -26,7 +26,7 @@ pub(super) fn actions(state: &State, original: &Sitting, now: Instant) -> BTreeS
         .filter(|(_, change)| state.all_terms(original).any(|terms| terms.allows(change, now)))
         .map(|(action, _)| action)
         .collect();
-    if state.is_closed(original.id) {
+    if state.is_closed(original.id) || original.exam().is_none() {
         possible.retain(|action| *action == SittingAction::Cancel);
     } else if state.check_replannable(original.id).is_ok() {
         possible.insert(SittingAction::Replan);

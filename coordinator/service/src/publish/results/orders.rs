@@ -75,9 +75,7 @@ impl Handler for GiveOrder {
 
 fn cases_to_name(service: &Service, exam: ExamId, order: &Order) -> BTreeSet<CaseId> {
     let now = service.now();
-    service
-        .centre
-        .read(|state| state.cases_to_name(exam, order, now))
+    service.centre.read(|state| state.cases_to_name(exam, order, now))
 }
 
 /// Resolves the candidates of a new order. Refuses unknown numbers, and the reinstatement of somebody who was never

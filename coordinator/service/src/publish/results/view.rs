@@ -79,12 +79,12 @@ impl View {
         summary.differing_keys = differing_keys::find(service, &self.inputs, &self.results.papers)?;
         let kept = self.inputs.current_rules().keep_keys;
         for (question, text) in &summary.differing_keys {
-            if !kept.contains(question) {
+            if kept.contains(question) {
+                summary.warnings.push(text.clone());
+            } else {
                 summary.blockers.push(format!(
                     "a key differs between two papers: {text}; correct one key, or say in the rules that the key of {question} stands"
                 ));
-            } else {
-                summary.warnings.push(text.clone());
             }
         }
         Ok(summary)

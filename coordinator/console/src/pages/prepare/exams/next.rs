@@ -86,7 +86,7 @@ impl Next {
                     ready.link(hall_sheets(exam, now), t("exams.print_hall_sheets"))
                 }
             }
-            ExamStep::Running | ExamStep::Unknown => Step::Day
+            ExamStep::Running => Step::Day
                 .says(t("exams.under_way"))
                 .link("/today".into(), t("exams.watch_day")),
             ExamStep::Over => Step::Closing
@@ -175,7 +175,7 @@ impl Next {
                 Step::Objections.says(t("steps.can_object_until").with("time", until.moment()))
             }
             (ResultStep::Done, _) => Step::End.says(t("steps.result_is_published")),
-            (ResultStep::Publish | ResultStep::Unknown, _) | (_, None) => Step::Publication
+            (ResultStep::Publish, _) | (_, None) => Step::Publication
                 .says(t("steps.check_and_publish"))
                 .link(at("publications"), t("steps.publish")),
         }

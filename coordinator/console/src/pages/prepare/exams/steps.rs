@@ -358,7 +358,9 @@ impl Steps<'_> {
     fn adoptable(&self) -> Vec<&SittingRow> {
         let by_batch = self.all_sittings.iter().rev().filter(|row| row.exam.is_none());
         by_batch
-            .filter(|row| takes_place(row) && row.resit_of.is_none() && row.closes <= self.cx.now())
+            .filter(|row| {
+                takes_place(row) && row.resit_of.is_none() && (row.withdrawn || row.closes <= self.cx.now())
+            })
             .collect()
     }
 }

@@ -154,15 +154,15 @@ pub(super) fn in_words(warnings: &[PlanWarning]) -> Vec<Text> {
             ),
             // Skip this warning: it results from the unknown electives, which come earlier in the list.
             PlanWarning::OtherMaximum(_) if !lacking.is_empty() => {}
-            other => others.extend(words(other)),
+            other => others.push(words(other)),
         }
     }
     lacking.extend((!lacking.is_empty()).then(|| t("steps.page_asks_next")));
     [others, lacking].concat()
 }
 
-fn words(warning: &PlanWarning) -> Option<Text> {
-    Some(match warning {
+fn words(warning: &PlanWarning) -> Text {
+    match warning {
         PlanWarning::ShortWindow => t("sittings.it_closes_too_early"),
         PlanWarning::OpensInPast => t("sittings.its_opening_is_in"),
         PlanWarning::ClosesInPast => t("sittings.it_has_closed_already"),
@@ -193,6 +193,5 @@ fn words(warning: &PlanWarning) -> Option<Text> {
         PlanWarning::OutdatedCards { candidates } => {
             t("sittings.cards_are_outdated").with("candidates", candidates)
         }
-        PlanWarning::Unknown => return None,
-    })
+    }
 }

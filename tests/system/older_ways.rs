@@ -9,10 +9,13 @@ use tests::{
     binary::{pariksha, workspace},
     cluster::{Cluster, ports, until},
 };
-use tokio::process::Command;
+use tokio::{
+    io::AsyncWriteExt,
+    process::{Child, Command},
+};
 use totp_rs::Totp;
 
-use crate::staff::{Person, both};
+use crate::staff::{PASSWORD, Person, both};
 
 fn command(folder: &Path, words: &str) -> Command {
     let mut command = Command::new(pariksha());
@@ -58,31 +61,132 @@ impl Sample {
     }
 
     /// Starts a coordinator on this data directory, and compares it with what 0.8.0 showed.
-    async fn is_whole_in(&self, data: &str) -> Result<()> {
+    async fn is_whole_in(&self, data: &str) -> Result<Child> {
         let folder = self.folder.path();
-        let _coordinator = command(
+        let coordinator = command(
             folder,
             &format!("as-coordinator run --data {data} {}", self.flags),
         )
         .spawn()?;
-        until("the coordinator exports the scores", async || {
-            run(folder, "as-ctl result export 1 --dir now").await
+        let said = until("the coordinator exports the scores", async || {
+            let _ = fs::remove_dir_all(folder.join("now"));
+            let said = self.ctl("sitting export 1 --out now").await?;
+            ensure!(said.contains("its answer key was corrected"), "{said}");
+            Ok(said)
         })
         .await?;
+        assert!(said.contains("--count-late"), "it names the other set: {said}");
         for table in ["results.csv", "responses.csv", "events.csv", "marks.csv"] {
             let [then, now] =
                 ["expected", "now"].map(|side| fs::read_to_string(folder.join(side).join(table)));
             assert_eq!(now?, then?, "{table}");
         }
         for (words, expected) in [
-            ("officer list", "second"),
+            ("account list", "second"),
             ("sitting show 2", "Batch B"),
             ("candidate show 1004", "Candidate Four"),
+            ("candidate show 1005", "satara"),
+            ("sitting export 1 --count-late --out late", "count-late"),
         ] {
-            let said = run(folder, &format!("as-ctl {words}")).await?;
+            let said = self.ctl(words).await?;
             assert!(said.contains(expected), "{words}: {said}");
         }
-        run(folder, "as-ctl audit verify").await.map(drop)
+        self.ctl("audit verify expected/audit.jsonl").await?;
+        Ok(coordinator)
+    }
+
+    async fn ctl(&self, words: &str) -> Result<String> {
+        run(self.folder.path(), &format!("as-ctl {words}")).await
+    }
+
+    async fn refuses(&self, words: &str, why: &str) {
+        let said = self.ctl(words).await.expect_err(words).to_string();
+        assert!(said.contains(why), "{said}");
+    }
+
+    /// Activates an officer's account with the secret of `owner`. The session goes into a file of the officer's name.
+    async fn activate(&self, name: &str, owner: &str) -> Result<()> {
+        let words =
+            format!("as-ctl account activate {name} --officer-token {owner}.secret --token-file {name}");
+        let typing = async |typed: String| {
+            let mut command = command(self.folder.path(), &words);
+            let mut child = command.stdin(Stdio::piped()).stderr(Stdio::piped()).spawn()?;
+            child
+                .stdin
+                .take()
+                .context("a pipe")?
+                .write_all(typed.as_bytes())
+                .await?;
+            let output = child.wait_with_output().await?;
+            anyhow::Ok((output.status.success(), String::from_utf8(output.stderr)?))
+        };
+        let (_, said) = typing(format!("{PASSWORD}\n")).await?;
+        let uri = said.lines().find(|line| line.starts_with("otpauth:"));
+        let app = Totp::from_url(uri.with_context(|| said.clone())?)?;
+        let (is_active, said) = typing(format!("{PASSWORD}\n{}\n", app.generate_current())).await?;
+        ensure!(is_active, "{said}");
+        Ok(())
+    }
+
+    async fn both(&self, words: &str) -> Result<()> {
+        for name in ["first", "second"] {
+            self.ctl(&format!("{words} --token-file {name}")).await?;
+        }
+        Ok(())
+    }
+
+    /// The officers get accounts by their secrets, and cancel the open sitting for which the upgrade waits.
+    async fn is_read_only_until_adopted(&self) -> Result<()> {
+        self.refuses("upgrade finish", "sitting 2 (Batch B) is planned by batch")
+            .await;
+        assert!(self.activate("first", "second").await.is_err());
+        for name in ["first", "second"] {
+            self.activate(name, name).await?;
+        }
+        fs::write(self.folder.path().join("key.csv"), "item,key\n2,7\n")?;
+        for (words, why) in [
+            ("candidate remove 1001 --reason gone", "cannot be changed"),
+            ("candidate correct 1001 --name Other", "cannot be changed"),
+            (
+                "sitting change 2 --more-time 10m --reason slow --yes",
+                "outside any exam",
+            ),
+            ("paper key correct 1v1 key.csv --yes", "outside any exam"),
+        ] {
+            self.refuses(&format!("{words} --token-file first"), why).await;
+        }
+        self.both("sitting change 2 --cancel --reason upgrade --yes")
+            .await?;
+        until("the upgrade finishes", async || self.ctl("upgrade finish").await).await?;
+
+        let list = "number,name,district\n1002,Candidate Twoo,pune\n";
+        fs::write(self.folder.path().join("list.csv"), list)?;
+        self.ctl("exam create new --title New --token-file first").await?;
+        self.ctl("candidate import list.csv --exam new --token-file first")
+            .await?;
+        self.ctl("candidate export 1002 --out 1002.json --token-file first")
+            .await?;
+        let exported = fs::read_to_string(self.folder.path().join("1002.json"))?;
+        ensure!(
+            !exported.contains("another name"),
+            "a new name hides no earlier sitting: {exported}"
+        );
+
+        let record: Value =
+            serde_json::from_str(&self.ctl("candidate show 1002 --json --token-file first").await?)?;
+        assert_eq!(
+            record["needs"],
+            json!(["letters"]),
+            "the roster's needs carry over"
+        );
+
+        self.ctl("exam create old --title Old --token-file first").await?;
+        self.both("exam adopt old --sittings 1,2").await?;
+        self.refuses("sitting export 1 --out sealed --token-file first", "closed")
+            .await;
+        let said = self.ctl("candidate show 1002 --token-file first").await?;
+        ensure!(said.contains("Candidate Two"), "{said}");
+        Ok(())
     }
 }
 
@@ -92,7 +196,7 @@ async fn a_killed_coordinator_applies_the_entries_that_it_had_left() -> Result<(
     // The sample's certificates expire some day.
     let renew = format!("as-coordinator renew --data coordinator {}", sample.flags);
     run(sample.folder.path(), &renew).await?;
-    sample.is_whole_in("coordinator").await
+    sample.is_whole_in("coordinator").await.map(drop)
 }
 
 #[tokio::test]
@@ -104,7 +208,8 @@ async fn the_changes_of_an_automatic_backup_are_replayed_to_the_same_checksum() 
     );
     let said = run(sample.folder.path(), &restore).await?;
     assert!(!said.contains("differs from"), "{said}");
-    sample.is_whole_in("restored").await
+    let _coordinator = sample.is_whole_in("restored").await?;
+    sample.is_read_only_until_adopted().await
 }
 
 /// Returns an officer of the released sample, with the session and the authenticator that its folder keeps.

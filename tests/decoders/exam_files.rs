@@ -73,7 +73,10 @@ pub(crate) fn all() -> [(&'static str, Vec<Vec<u8>>); 7] {
                 .into(),
         ),
         ("objections", bytes(&OBJECTIONS)),
-        ("applicants", [bytes(&APPLICANTS), vec![crate::files::one_roster()]].concat()),
+        (
+            "applicants",
+            [bytes(&APPLICANTS), vec![crate::files::one_roster()]].concat(),
+        ),
         ("lists", bytes(&LISTS)),
     ]
 }

@@ -5,7 +5,7 @@ use std::io::{Cursor, Write};
 use zip::{CompressionMethod, ZipWriter, write::SimpleFileOptions};
 
 /// Returns the name of each fuzz target with its seed inputs.
-pub(crate) fn all() -> [(&'static str, Vec<Vec<u8>>); 8] {
+pub(crate) fn all() -> [(&'static str, Vec<Vec<u8>>); 7] {
     let bytes =
         |texts: &[&str]| -> Vec<Vec<u8>> { texts.iter().map(|text| text.as_bytes().to_vec()).collect() };
     [

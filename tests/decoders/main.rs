@@ -29,7 +29,7 @@ use proptest::prelude::*;
 
 type Check = fn(&[u8]);
 
-const CHECKS: [(&str, Check); 17] = [
+const CHECKS: [(&str, Check); 16] = [
     ("frame", checks::frame),
     ("wire", checks::wire),
     ("head", checks::head),

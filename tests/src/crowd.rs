@@ -1,6 +1,5 @@
 //! Candidates who sit an exam at their own pace, change answers, and remember every acknowledgement.
 
-
 use std::{
     collections::{BTreeMap, VecDeque},
     sync::{

@@ -65,17 +65,7 @@ async fn removed_candidates_leave_the_nodes_and_lose_no_answer() -> anyhow::Resu
     clients.push(begin(&cluster, &sign_ins[3], sitting).await?);
     cluster.wan("mumbai", Line::Whole).await?;
     for _ in cluster.nodes_of("mumbai") {
-        let is_out = || async {
-            waiting
-                .sittings()
-                .await
-                .err()
-                .filter(|error| !error.is_passing())
-                .map(drop)
-                .ok_or("not yet".to_owned())
-        };
-        eventually("who has not begun is signed out", PATIENCE, is_out).await?;
-        ensure!(waiting.start(sitting).await.is_err());
+        until_signed_out(&mut waiting, sitting).await?;
         waiting.fail_over();
     }
     for client in &mut clients {
@@ -104,6 +94,21 @@ async fn removed_candidates_leave_the_nodes_and_lose_no_answer() -> anyhow::Resu
     oracle::report_balances(&cluster, sitting).await?;
     nodes_hold(&cluster, &[3, 4, 5]).await?;
     only_those_who_began_are_disqualified(&cluster).await
+}
+
+async fn until_signed_out(waiting: &mut Client, sitting: SittingId) -> anyhow::Result<()> {
+    let is_out = || async {
+        waiting
+            .sittings()
+            .await
+            .err()
+            .filter(|error| !error.is_passing())
+            .map(drop)
+            .ok_or("not yet".to_owned())
+    };
+    eventually("who has not begun is signed out", PATIENCE, is_out).await?;
+    ensure!(waiting.start(sitting).await.is_err());
+    Ok(())
 }
 
 async fn only_those_who_began_are_disqualified(cluster: &Cluster) -> anyhow::Result<()> {

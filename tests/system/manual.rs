@@ -157,8 +157,7 @@ fn each_kind_of_fault_is_found() {
             "```sh\nsudo pariksha-node status \\\n --fast\n```",
             "no flag --fast",
         ),
-        ("README.md", "`parikshactl roster template`", "older way"),
-        ("README.md", "`parikshactl sitting create --batch A`", "older way"),
+        ("README.md", "`pariksha-coordinator level`", "the help hides"),
     ] {
         let found = with(path, text);
         assert!(

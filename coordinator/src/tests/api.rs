@@ -188,7 +188,7 @@ async fn a_list_with_errors_is_not_imported_unless_partial_and_codes_are_written
     assert_eq!(import(&cluster, changed, "--dry-run").await, 0);
     assert_eq!(import(&cluster, &bad, "--dry-run").await, 5);
     let record: serde_json::Value = cluster.get("candidates/27001").await;
-    assert_eq!(record["candidate"]["roll"], "R1");
+    assert_eq!(record["roll"], "R1");
     // Importing again keeps the codes and needs no file.
     assert_eq!(import(&cluster, APPLICANTS, "").await, 0);
     assert_eq!(

@@ -224,10 +224,11 @@ async function theMarking(markers) {
       await marker.page.locator("[name=marks]:focus").fill(String(mark));
       await Promise.all([marker.page.waitForEvent("load"), marker.page.keyboard.press("Enter")]);
     };
-    await give("०");
+    // A moderator's mark outside both markers' would need an officer's approval.
+    await give("५");
     await marker.follow(index === 0 ? "Your marks" : "Change the last mark");
     if (index === 0) await marker.look("marked").then(() => marker.follow("Essay"));
-    await marker.sees("You gave this one 0 before");
+    await marker.sees("You gave this one 5 before");
     for (let left = index < 2 ? 10 : 1; left > 0; left -= 1) {
       const text = await marker.page.locator("#page").innerText();
       assert.ok(text.includes(MARKUP) && !/Asha|90000/u.test(text), text);

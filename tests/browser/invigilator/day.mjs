@@ -344,8 +344,10 @@ async function endsTheDay(tablet) {
 }
 
 async function theCentreHasEachRecordOnce(tablet, device) {
-  const { districts: [{ submitted, absent, differences }] } = await ctl("sitting", "reconcile", SITTING);
-  assert.deepEqual([submitted, absent, differences], [59, 1, []]);
+  // Until the closing nobody has a result, so the command fails with that difference alone.
+  const report = JSON.parse(await ctl("sitting", "reconcile", SITTING).then(JSON.stringify, (failure) => failure.stdout));
+  const [{ submitted, absent, differences }] = report.districts;
+  assert.deepEqual([submitted, absent, differences.filter((one) => !one.needs_scoring)], [59, 1, []]);
   assert.match(JSON.stringify(await asOfficer("candidate", "show", C5.candidate)), /handed in for the candidate, by Meera Kale/u);
   const officer = await Desk.open(device, linkOf("controller"));
   await officer.page.goto(`/sittings/${SITTING}`);
@@ -362,8 +364,9 @@ async function theCentreHasEachRecordOnce(tablet, device) {
     const rows = events.filter((row) => row.includes(`,${candidate},incident,`) && row.includes(`grant ${BigInt(`0x4841${id}`)}:`));
     assert.deepEqual([act, rows.length, rows[0].includes(by)], [act, 1, true]);
   }
+  assert.equal(new Set(entries.filter(({ act }) => act === "computer-used").map(({ candidate }) => candidate)).size, 59);
   const counts = {};
-  for (const { act } of entries.filter((entry) => entry.act !== "silence")) counts[act] = (counts[act] ?? 0) + 1;
+  for (const { act } of entries.filter((entry) => !["silence", "computer-used"].includes(entry.act))) counts[act] = (counts[act] ?? 0) + 1;
   assert.deepEqual(counts, { present: 59, absent: 2, "code-given": 1, "code-used": 1, unlocked: 3, corrected: 1, "more-time": 11, incident: 12, "crossed-out": 1, "answers-file": 1, "handed-in": 1, reopened: 1 });
   for (const text of ["signed in to the hall", "hall reported ready", "photos imported", "bundle imported", "released at this exam server", "telephone code"]) {
     assert.equal(events.filter((row) => row.includes(text) && row.includes("by Meera Kale")).length, 1, text);

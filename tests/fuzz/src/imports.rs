@@ -15,9 +15,9 @@ use import::{
     report::package as open_package,
     sanitise::fragment,
 };
-use protocol::ids::{DistrictId, ItemNo};
+use protocol::ids::ItemNo;
 use qti::{Package, Responses, compile, evaluate, evaluate_test, examine, xml};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// A paper as CSV: read as drafts and as a paper; both find the same items.
 pub fn csv(bytes: &[u8]) {

@@ -2,11 +2,11 @@
 
 use import::{
     RowError,
-    mapping::ColumnMapping,
-    roster::{
+    lists::{
         applications::{self, Field},
         names, people, venues,
     },
+    mapping::ColumnMapping,
 };
 use protocol::codec;
 use results::Rules;

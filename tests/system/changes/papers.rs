@@ -81,10 +81,14 @@ async fn each_attempt_is_scored_by_the_paper_that_it_began_on() -> Result<()> {
         "no-such-sitting",
     )?;
 
-    let list = results(&cluster).await?;
+    each_has_the_marks_of_their_paper(&cluster, &all).await
+}
+
+async fn each_has_the_marks_of_their_paper(cluster: &Cluster, all: &[SignIn]) -> Result<()> {
+    let list = results(cluster).await?;
     let shown = |district: &str| {
-        of(district)
-            .iter()
+        all.iter()
+            .filter(|one| one.district == district)
             .filter_map(|one| list.get(&one.candidate.to_string()))
             .cloned()
             .collect::<Vec<_>>()

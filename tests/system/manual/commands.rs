@@ -6,13 +6,7 @@ use super::{
 };
 
 /// The pages that may quote hidden commands and flags.
-const ABOUT_OLDER_WAYS: [&str; 5] = [
-    "docs/CHANGELOG.md",
-    "docs/reference/older-ways.md",
-    "docs/operating/upgrade.md",
-    "docs/developing/",
-    "docs/decisions/",
-];
+const FOR_DEVELOPERS: [&str; 3] = ["docs/CHANGELOG.md", "docs/developing/", "docs/decisions/"];
 
 /// Whether the help shows every part of a command.
 #[derive(PartialEq)]
@@ -26,7 +20,7 @@ type Verdict = Result<Listing, String>;
 pub(super) fn faults(pages: &Pages<'_>) -> Vec<String> {
     let mut faults = Vec::new();
     for (path, page) in pages {
-        let may_be_hidden = ABOUT_OLDER_WAYS.iter().any(|start| path.starts_with(start));
+        let may_be_hidden = FOR_DEVELOPERS.iter().any(|start| path.starts_with(start));
         let whole = page.spans.iter().chain(&page.block_lines).flat_map(|code| {
             commands(code)
                 .into_iter()
@@ -41,7 +35,7 @@ pub(super) fn faults(pages: &Pages<'_>) -> Vec<String> {
             match verdict {
                 Err(why) => faults.push(format!("{path}: `{code}`: {why}")),
                 Ok(Listing::Hidden) if !may_be_hidden => {
-                    faults.push(format!("{path}: `{code}` is an older way, which the help hides"));
+                    faults.push(format!("{path}: the help hides `{code}`"));
                 }
                 Ok(_) => {}
             }

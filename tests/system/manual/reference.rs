@@ -13,7 +13,7 @@ const INTRODUCTION: &str = "\
 <!-- Generated from the programs' help. Rewrite it with: PARIKSHA_UPDATE_DOCS=1 tests/run one manual:: -->
 
 This page has the `--help` of [parikshactl](#parikshactl), [pariksha-node](#pariksha-node), [pariksha-coordinator](#pariksha-coordinator)
-and [pariksha-portal](#pariksha-portal). [The local system](local-system.md) and [the older ways](older-ways.md) have their own pages.
+and [pariksha-portal](#pariksha-portal). [The local system](local-system.md) has its own page.
 
 ## parikshactl
 

@@ -80,7 +80,6 @@ async fn a_correction_follows_the_rules_of_a_list_and_outlives_a_removal_that_is
     candidate(&format!("correct 7 --new-code {}", codes.display()), 0).await;
     for (line, exit_code) in [
         ("remove 7 --reason mistake", 0),
-        ("correct 7 --name X", 4),
         ("restore 6", 4),
         ("restore 7", 0),
         ("restore 7", 0),

@@ -104,11 +104,13 @@ async fn answers_given_after_the_closing_are_warned_of_and_count_only_by_an_exce
     let order = json!({ "candidate": 1, "why": "slip", "minutes": 9 });
     refused(board.post("asha", "sittings/1/reopen", order).await, "is closed");
     board.answer_again(1, 1, RIGHT).await;
-    let is_irregular = async || {
+    let has_difference = async || {
         let report = board.get("bala", "sittings/1/reconciliation").await.unwrap();
-        report["warnings"].to_string().contains("irregular")
+        report["districts"]
+            .to_string()
+            .contains("arrived after the closing")
     };
-    assert!(is_irregular().await);
+    assert!(has_difference().await);
     assert!(board.incidents().await.contains("answers of 1 after the"));
     assert_eq!(board.totals().await, ["0", "3"]);
     let arrivals = board.get("bala", "exams/tet/arrivals").await.unwrap();
@@ -123,7 +125,7 @@ async fn answers_given_after_the_closing_are_warned_of_and_count_only_by_an_exce
     );
     board.except(json!({ "attempts": [1] })).await.unwrap();
     assert_eq!(board.totals().await, ["3", "3"]);
-    assert!(!is_irregular().await);
+    assert!(!has_difference().await);
     board.stop().await;
 }
 

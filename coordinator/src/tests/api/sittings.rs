@@ -118,8 +118,19 @@ async fn recent_lists_leave_out_old_sittings_but_no_open_one() {
         Instant(SystemClock.wall_ms() + 3_600_000),
     );
     let past = samples::sitting("past", old, "Test", Instant(0), Instant(10_000));
-    let papers = samples::paper(1).into_iter().chain(samples::next_paper(old, 1));
-    for command in papers.chain([samples::exam("past"), open]).chain(vec![past; 204]) {
+    for command in samples::paper(1) {
+        cluster.propose(command).await;
+    }
+    // A closing reads the answer key, so this paper must be a real one.
+    let file = cluster.file(
+        "old.csv",
+        "item,kind,marks,key,stem\n1,number,1,4,How much is 2 + 2?\n",
+    );
+    cluster
+        .run_all(&[&format!("paper import {file} --title Old")])
+        .await;
+    let plans = [samples::exam("past"), open].into_iter().chain(vec![past; 204]);
+    for command in plans.chain([samples::register("past", 1..=1)]) {
         cluster.propose(command).await;
     }
     let close =

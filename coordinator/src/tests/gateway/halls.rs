@@ -16,7 +16,7 @@ use super::steps::{Linked, attempt, exam, open, results, ship};
 use crate::harness::{Cluster, Node};
 
 /// Puts both candidates into one hall.
-async fn seat(cluster: &Cluster) -> Hall {
+async fn seat(cluster: &Cluster) {
     let venues = cluster.file(
         "venues.csv",
         "district,venue,address,hall,seats\nPune,A<B,Kothrud,3,9\n",
@@ -31,6 +31,9 @@ async fn seat(cluster: &Cluster) -> Hall {
             &format!("candidate import {seats} --exam tet"),
         ])
         .await;
+}
+
+fn hall() -> Hall {
     Hall {
         centre: "A<B".into(),
         name: "3".into(),
@@ -75,7 +78,7 @@ async fn enter(link: &link::Connection, node: &mut Node, acts: Vec<(AttemptKey, 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_sheet_has_the_code_that_the_district_checks() {
     let cluster = Linked::start().await.cluster;
-    let hall = seat(&cluster).await;
+    seat(&cluster).await;
     for change in [["27001", "--seat", "5"], ["27002", "--district", "Nagpur"]] {
         assert_eq!(
             cluster
@@ -88,14 +91,14 @@ async fn a_sheet_has_the_code_that_the_district_checks() {
     assert_eq!([&record["hall"], &record["seat"]], ["3", "5"]);
     let too_long = json!({ "entries": [{ "number": 27_001, "patch": { "hall": "x".repeat(161) } }] });
     let checked: Value = cluster.post("exams/tet/registrations/check", too_long).await;
-    assert_eq!(checked["errors"][0]["line"], 1, "{checked}");
+    assert!(checked[0]["error"].to_string().contains("161 bytes"), "{checked}");
 
     let made: HallSheets = cluster.post("halls/sheets?day=1970-01-03", Value::Null).await;
     let [nagpur, pune] = &made.sheets[..] else {
         panic!("{made:?}")
     };
     let key = cluster.until(|state| state.telephone_key(DistrictId(1))).await;
-    assert_eq!(pune.code, hall.id().code(&key, Day(2)));
+    assert_eq!(pune.code, hall().id().code(&key, Day(2)));
     assert_eq!([&pune.day, &nagpur.hall], ["1970-01-03", ""]);
     assert!(made.warnings[0].ends_with("no address: Nagpur"));
     assert!(
@@ -123,8 +126,8 @@ async fn entries_reach_the_board_in_words_and_count_as_no_attempt() {
         cluster,
         mut node,
         link,
-    } = Linked::over().await;
-    let (hall, asha) = (seat(&cluster).await.id(), attempt());
+    } = Linked::over_with_seats(seat).await;
+    let (hall, asha) = (hall().id(), attempt());
     let (meera, ready) = (
         AttemptKey {
             candidate: CandidateId(27_002),

@@ -80,20 +80,27 @@ impl Linked {
 
     /// Like [`Self::start`], and the ops API has these names too.
     pub(super) async fn start_named(names: &[&str]) -> Self {
-        Self::prepare(Cluster::start_named(names).await, 0).await
+        Self::prepare(Cluster::start_named(names).await, 0, async |_| ()).await
     }
 
     /// The sitting is over, so the exam can be closed.
     pub(super) async fn over() -> Self {
-        Self::prepare(Cluster::start().await, 5).await
+        Self::over_with_seats(async |_| ()).await
     }
 
-    async fn prepare(cluster: Cluster, hours_ago: i64) -> Self {
+    /// Like [`Self::over`], and `seat` runs before the sitting is planned, because its end fixes the seats.
+    pub(super) async fn over_with_seats(seat: impl AsyncFnOnce(&Cluster)) -> Self {
+        Self::prepare(Cluster::start().await, 5, seat).await
+    }
+
+    async fn prepare(cluster: Cluster, hours_ago: i64, seat: impl AsyncFnOnce(&Cluster)) -> Self {
         cluster
             .run_all(&["district add Pune", "district add Nagpur"])
             .await;
-        plan(&cluster, "tet", PAPER, hours_ago).await;
+        create(&cluster, "tet", PAPER).await;
         register(&cluster, "tet", &[(27_001, "Asha"), (27_002, "Meera")]).await;
+        seat(&cluster).await;
+        plan_sitting(&cluster, "tet", hours_ago).await;
         let token = cluster.node_token("pune-1", "Pune").await;
         let node = cluster.join_node(&token).await.unwrap();
         assert_eq!(
@@ -148,9 +155,17 @@ pub(super) async fn until_shown(cluster: &Cluster, line: &str) {
 
 /// Creates an exam with the next paper and one sitting in Pune, which opened `hours_ago` for two hours.
 pub(super) async fn plan(cluster: &Cluster, exam: &str, paper: &str, hours_ago: i64) {
+    create(cluster, exam, paper).await;
+    plan_sitting(cluster, exam, hours_ago).await;
+}
+
+async fn create(cluster: &Cluster, exam: &str, paper: &str) {
     let create = format!("exam create {exam} --title {}", exam.to_uppercase());
     let import = format!("paper import {} --title Sample", cluster.file("paper.csv", paper));
     cluster.run_all(&[&create, &import]).await;
+}
+
+async fn plan_sitting(cluster: &Cluster, exam: &str, hours_ago: i64) {
     let centre = cluster.running.centre();
     let (number, opens) = (
         centre.read(|state| state.papers().count()),

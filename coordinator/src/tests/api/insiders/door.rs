@@ -17,15 +17,17 @@ use super::{
 const MUMBAI: DistrictId = DistrictId(1);
 
 fn corrected(medium: &str, place: Option<(&str, &str)>) -> Deed {
-    let mut correction = Correction::default();
-    correction.medium = Some(medium.into());
-    correction.place = place.map(|(name, label)| Seat {
-        hall: Hall {
-            centre: String::new(),
-            name: name.into(),
-        },
-        label: label.into(),
-    });
+    let correction = Correction {
+        medium: Some(medium.into()),
+        place: place.map(|(name, label)| Seat {
+            hall: Hall {
+                centre: String::new(),
+                name: name.into(),
+            },
+            label: label.into(),
+        }),
+        ..Correction::default()
+    };
     Deed::Corrected(correction)
 }
 

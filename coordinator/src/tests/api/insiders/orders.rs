@@ -1,15 +1,9 @@
 //! What orders do before and after the closing, which cases they decide, and what both officers are told.
 
-use exams::Hold;
-use protocol::ids::CandidateId;
 use serde_json::{Value, json};
-use state::{
-    Act, Command, SubjectCommand,
-    results::{Order, ResultCommand},
-};
 
 use super::{
-    board::{Board, PAPER, RIGHT, WRONG, refused, tet},
+    board::{Board, PAPER, RIGHT, WRONG, refused},
     cases::{entry, listed, report},
 };
 

@@ -77,7 +77,12 @@ async fn a_person_sees_both_devices_answers_and_decides_with_a_reason() {
     let explained: Value = cluster.get("exams/essay/results/27002").await;
     let question = &explained["questions"][0];
     assert_eq!(question["response"], json!([{ "choice": 2 }]));
-    assert!(question["notes"].to_string().contains("telephoned"), "{question}");
+    assert!(
+        question["notes"].to_string().contains("officers decided"),
+        "{question}"
+    );
+    let reviews: Value = cluster.get("sittings/2/review").await;
+    assert!(reviews.to_string().contains("telephoned"), "{reviews}");
 
     // The decision was about the answers that the person saw.
     linked.deliver([answers(1, 2, &choices([3, 1]))]).await;

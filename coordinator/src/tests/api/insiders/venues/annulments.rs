@@ -124,14 +124,16 @@ async fn the_order_is_listed_and_its_revocation_warns_of_the_resit(board: &Board
 async fn no_move_during_the_sitting_saves_anybody() {
     let board = with_four_at_gamma(-1..120).await;
     board.sit(1, 6, RIGHT).await;
-    let mut correction = Correction::default();
-    correction.place = Some(Seat {
-        hall: Hall {
-            centre: "Gamma".into(),
-            name: "Attic".into(),
-        },
-        label: "1".into(),
-    });
+    let correction = Correction {
+        place: Some(Seat {
+            hall: Hall {
+                centre: "Gamma".into(),
+                name: "Attic".into(),
+            },
+            label: "1".into(),
+        }),
+        ..Correction::default()
+    };
     board
         .record(0, (1, 6), entry(1, Deed::Corrected(correction)))
         .await;

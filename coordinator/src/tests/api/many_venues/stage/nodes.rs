@@ -83,14 +83,16 @@ impl Stage {
         let is_cut = CUT.iter().any(|(district, first)| place.is(district, *first));
         // The others stay heard, however long the test takes.
         let heard = self.now.plus_ms(if is_cut { -8 * MINUTE } else { DAY });
-        let mut preparation = Preparation::default();
-        preparation.rosters = vec![(SITTING, if place.is("Satara", 1) { Hash::ZERO } else { roster })];
-        preparation.web_certificate_ends =
-            Some(
-                self.now
-                    .plus_ms(if place.is("Akola", 2) { 3 * DAY } else { 80 * DAY }),
-            );
-        preparation.has_right_time = !place.is("Nashik", 3);
+        let mut preparation = Preparation {
+            rosters: vec![(SITTING, if place.is("Satara", 1) { Hash::ZERO } else { roster })],
+            web_certificate_ends: Some(self.now.plus_ms(if place.is("Akola", 2) {
+                3 * DAY
+            } else {
+                80 * DAY
+            })),
+            has_right_time: !place.is("Nashik", 3),
+            ..Preparation::default()
+        };
         let failed = place.is("Nagpur", 2).then_some("the second node takes over");
         preparation.drill = (!place.is("Thane", 5))
             .then(|| DrillOutcome::new(self.now.plus_ms(-DAY), nodes.clone(), failed, true));

@@ -42,7 +42,7 @@ impl Console {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn every_link_leads_to_a_page_without_batches_or_rosters() -> Result<()> {
+async fn every_link_leads_to_a_page() -> Result<()> {
     let cluster = Cluster::builder().districts(&["pune"]).start().await?;
     let console = Console::of(&cluster).await?;
     let form = console.send(Method::GET, "/sittings/new").await?;

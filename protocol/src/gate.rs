@@ -21,7 +21,8 @@ pub struct SittingGate {
     pub outline: Hash,
     /// The `extra_times_hash` of the sitting's candidates at the site.
     pub accommodations: Hash,
-    /// Part of the stored format. Nodes ignore it, because an installation runs one version.
+    /// The versions of the node's program that may serve the sitting. Nodes check only `max`, because none is older than
+    /// its centre.
     pub versions: VersionRange,
 }
 

@@ -18,7 +18,8 @@ use tokio::time::{Instant, sleep_until};
 use super::{Machines, trial_marker};
 use crate::campaign::BRISK;
 
-/// Who is restarted together: a majority of the centre and one of Mumbai's two nodes always run.
+/// The processes that restart together in each turn. A majority of the coordinators and one of
+/// the two nodes in Mumbai always keep running.
 const TURNS: [&[&str]; 5] = [
     &["coordinator-1"],
     &["coordinator-2"],

@@ -182,6 +182,13 @@ impl Sample {
 
         self.ctl("exam create old --title Old --token-file first").await?;
         self.both("exam adopt old --sittings 1,2").await?;
+        // The leader finishes an adoption in the background.
+        until("the sitting belongs to the exam", async || {
+            let shown = self.ctl("sitting show 1 --json --token-file first").await?;
+            ensure!(shown.contains(r#""old""#), "{shown}");
+            Ok(())
+        })
+        .await?;
         self.refuses("sitting export 1 --out sealed --token-file first", "closed")
             .await;
         let said = self.ctl("candidate show 1002 --token-file first").await?;

@@ -13,7 +13,10 @@ use std::{
 use anyhow::{Context, ensure};
 use local::demo::plan::NodePlan;
 use rustix::process::{Pid, Signal, kill_process};
-use tests::cluster::{Cluster, PATIENCE, eventually};
+use tests::{
+    cluster::{Cluster, PATIENCE, eventually},
+    crowd,
+};
 use tokio::process::{Child, Command};
 
 /// The processes that took the place of the system's own.
@@ -129,4 +132,14 @@ async fn restored_by(released: &Path, cluster: &Cluster) -> anyhow::Result<Strin
         .await?;
     ensure!(restored.status.success(), "{restored:?}");
     Ok(String::from_utf8(restored.stdout)?)
+}
+
+/// An import that the former version could not read is refused with the remedy, and leaves no paper.
+async fn refuses_a_paper_until_the_finish(cluster: &Cluster) -> anyhow::Result<()> {
+    let before = cluster.ctl(&["paper", "list"]).await?;
+    let import = crowd::import_paper(cluster, "early.csv", "key,stem,a,b\nA,Is it early?,yes,no\n").await;
+    let said = format!("{:#}", import.err().context("the import was not refused")?);
+    ensure!(said.contains("upgrade finish"), "{said}");
+    assert_eq!(cluster.ctl(&["paper", "list"]).await?, before);
+    Ok(())
 }

@@ -15,7 +15,7 @@ use tests::{
 };
 use tokio::time::{Instant, sleep_until};
 
-use super::{Machines, trial_marker};
+use super::{Machines, refuses_a_paper_until_the_finish, trial_marker};
 use crate::campaign::BRISK;
 
 /// The processes that restart together in each turn. A majority of the coordinators and one of
@@ -62,10 +62,10 @@ async fn roll(release: Release) -> Result<()> {
     for (round, program) in [pariksha(), released, pariksha()].into_iter().enumerate() {
         for (turn, names) in TURNS.into_iter().enumerate() {
             machines.change(names, program).await?;
-            // Two coordinators are new and one is old; afterwards all must read as old ones what is written now.
+            // Two coordinators are new and one is old, which could not read a new paper.
             if (round, turn) == (0, 1) {
                 new.takes_commands().await?;
-                crowd::import_paper(&new, "second.csv", &second.csv).await?;
+                refuses_a_paper_until_the_finish(&new).await?;
             }
         }
     }
@@ -82,7 +82,9 @@ async fn roll(release: Release) -> Result<()> {
 
     // The people of the roster keep their access codes.
     crowd::enrol(&new, PER_DISTRICT).await?;
-    let sitting = sample::open(&new, crowd::EXAM, "2v1", &sign_ins).await?;
+    let paper = crowd::import_paper(&new, "second.csv", &second.csv).await?;
+    assert_eq!(paper, "2v1", "the refused import took no number");
+    let sitting = sample::open(&new, crowd::EXAM, &paper, &sign_ins).await?;
     let memories = crowd::sit_all(&new, &sign_ins, sitting, &second, &BRISK).await?;
     println!(
         "the exam: {}",

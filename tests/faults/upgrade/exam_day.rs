@@ -23,7 +23,7 @@ use tests::{
 };
 use tokio::process::Command;
 
-use super::{Machines, restored_by, trial_marker};
+use super::{Machines, refuses_a_paper_until_the_finish, restored_by, trial_marker};
 use crate::campaign::{Campaign, seed};
 
 /// A majority of the centre and one of the school's nodes always run.
@@ -96,7 +96,7 @@ async fn upgrade_from(release: Release) -> Result<()> {
         crowd::until_startable_at(&url(node), one, campaign.sitting).await?;
     }
     let sitting = campaign.sit_at(|one| addresses(&campaign.cluster, &school, one));
-    Box::pin(roll(&campaign, &mut machines, &mut earlier, &released)).await?;
+    Box::pin(roll(&campaign, &mut machines, &mut earlier, (release, &released))).await?;
 
     let _running = machines.running;
     campaign.cluster.program.clone_from(pariksha());
@@ -125,8 +125,10 @@ async fn roll(
     campaign: &Campaign,
     machines: &mut Machines<'_>,
     earlier: &mut Earlier,
-    released: &Path,
+    (release, released): (Release, &Path),
 ) -> Result<()> {
+    // Format 4 cannot store a paper's languages, so there a new paper waits for the finish.
+    let round_of_new_exam = if matches!(release, Release::Format4) { 2 } else { 0 };
     fs::write(trial_marker(&campaign.cluster), "")?;
     for (round, program) in (0..).zip([pariksha(), released, pariksha()]) {
         let cluster = &campaign.cluster.with_program(program);
@@ -143,8 +145,10 @@ async fn roll(
             }
         }
         cluster.takes_commands().await?;
-        if round == 0 {
+        if round == round_of_new_exam {
             Box::pin(hold_another_exam(cluster)).await?;
+        } else if round == 0 {
+            refuses_a_paper_until_the_finish(cluster).await?;
         } else {
             sample::in_step(cluster).await?;
         }

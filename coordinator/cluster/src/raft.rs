@@ -15,6 +15,7 @@
 //! | `centre`, `loading`, `proposer`, `membership` | the API for the rest of the coordinator |
 //! | `backup`, `restored` | write the state and all frames as a sequence of pieces, and restore them |
 //! | `archiver`, `scrubber`, `repair`, `pacer` | seal journals, and check and repair what is stored, with rests in between |
+//! | `stores` | opens the log and the state, and leaves them as they were if it refuses them |
 //! | `salvage` | gets back the damaged frames that a start needs |
 //! | `missing` | lets backups and snapshots do without archive files that are lost |
 //! | `changes` | applied entries for the continuous backup |
@@ -62,6 +63,7 @@ mod start;
 mod state_disk;
 mod state_machine;
 mod storage_reports;
+mod stores;
 mod target;
 mod types;
 mod upgrade;
@@ -72,7 +74,7 @@ pub(crate) mod tests;
 
 pub(crate) use backup::{check_whole, frames_in, missing_in};
 pub use centre::{Centre, Member, MemberRole};
-pub(crate) use changes::{BACKUP_RECORD, Changes, NextChanges};
+pub(crate) use changes::{BACKUP_RECORD, Changes, NextChanges, OWN_DISK_BACKUP};
 pub use files::RaftFiles;
 pub use message::{StorageReport, UpgradeStep};
 pub use peer_heartbeat::disk_nearly_full;

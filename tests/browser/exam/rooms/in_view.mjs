@@ -33,6 +33,7 @@ test("the exam's screens keep in view what a candidate needs", async (t) => {
     await person.context.unroute("**/api/**");
     await allSaved(person.page);
     await step("the number of unanswered questions is heard before handing in", hearsWhatIsOpen);
+    await step("the time and the banner are heard while a dialog is open", hearsInADialog);
     await person.hasReceipt();
     tell(person);
   });
@@ -234,4 +235,30 @@ async function hearsWhatIsOpen(person) {
   const session = await person.context.newCDPSession(person.page);
   const { nodes } = await session.send("Accessibility.getFullAXTree");
   assert.match(nodes.find(({ role }) => role?.value === "dialog").description.value, /^Questions without an answer: 2\./u);
+}
+
+/** The browser's accessibility tree is asked, because an inert live region still has its text. */
+async function hearsInADialog({ page, context }) {
+  const session = await context.newCDPSession(page);
+  const isHeard = async (words) => {
+    await page.waitForFunction((text) => document.querySelector("#announcer").textContent.includes(text), words);
+    const { nodes } = await session.send("Accessibility.getFullAXTree");
+    const live = nodes.filter(({ ignored, properties }) => !ignored && properties?.some(({ name }) => name === "live"));
+    const said = nodes.filter(({ parentId }) => live.some(({ nodeId }) => nodeId === parentId));
+    assert.ok(said.some(({ name }) => name?.value.includes(words)), `"${words}" is in no live region`);
+  };
+  await page.locator("dialog[open]").waitFor();
+  // The page believes the time in a node's replies, so its own clock is put forward while it gets none.
+  await context.route("**/api/**", (route) => route.abort());
+  await page.locator("#banner [data-connection]:not([data-connection=back])").waitFor();
+  await isHeard(await page.locator("#banner [data-connection] b").textContent());
+  const left = (await page.locator("[role=timer]").textContent()).split(":").reduce((sum, part) => sum * 60 + Number(part), 0);
+  await page.evaluate((ms) => {
+    const now = performance.now.bind(performance);
+    performance.now = () => now() + ms;
+  }, (left - 290) * 1000);
+  await isHeard("Minutes left: 5");
+  await context.unroute("**/api/**");
+  await page.reload();
+  await page.locator("[role=timer]").waitFor();
 }

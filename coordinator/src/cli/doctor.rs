@@ -233,7 +233,7 @@ fn continuous_backup(backup: &BackupStatus) -> Finding {
         None => "",
         Some(BackupCheck::TrialRestore) => " Its last check was a trial restore.",
         Some(BackupCheck::Reading) => {
-            " Its last check only read it, because this disk has no room for a trial restore."
+            " Its last check only read it, because this machine could not finish a trial restore, which needs room and memory."
         }
     };
     Finding::good("backup", format!("It is kept current in {folder}.{checked}"))

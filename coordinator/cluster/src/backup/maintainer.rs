@@ -271,10 +271,7 @@ impl<'a> Maintainer<'a> {
             full: full.path.clone(),
             written: self.written(),
         };
-        let attempt = || match &self.backup.checker {
-            Some(checker) => check.run_in_child(checker, &self.backup.key, &self.connection),
-            None => check.run(&self.backup.key, &self.connection),
-        };
+        let attempt = || check.run(self.backup.checker.as_ref(), &self.backup.key, &self.connection);
         // Unplugging the drive also fails the check. Pause before the retry, so that the writer thread can notice a
         // missing drive.
         let outcome = attempt().or_else(|_| {

@@ -3,6 +3,7 @@
 mod damage;
 mod drive;
 mod histories;
+mod trial;
 
 use std::fs;
 

@@ -72,7 +72,9 @@ fn backup_state(backup: &BackupStatus) -> String {
         (Some(at), None) => format!("{state}; checked at {at}"),
         (Some(at), Some(BackupCheck::TrialRestore)) => format!("{state}; checked by a trial restore at {at}"),
         (Some(at), Some(BackupCheck::Reading)) => {
-            format!("{state}; only read at {at}, because that machine's disk has no room for a trial restore")
+            format!(
+                "{state}; only read at {at}, because that machine could not finish a trial restore, which needs room and memory"
+            )
         }
     }
 }

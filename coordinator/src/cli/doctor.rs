@@ -248,7 +248,7 @@ fn last_backup(data: &Path, now: Instant) -> Finding {
         }
         Ok(_) | Err(_) => {
             let said = format!(
-                "None was made on this machine in the last {BACKUP_DAYS_MAX} days. Have one kept current on another disk:"
+                "It goes to this machine's own disk, and no backup file was made in the last {BACKUP_DAYS_MAX} days. Have one kept current on another disk:"
             );
             Finding::warning("backup", said, FOLLOW)
         }

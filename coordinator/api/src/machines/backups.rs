@@ -25,7 +25,7 @@ operations! {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct BackupFolder {
-    /// An absolute path on the coordinator's machine. Null stops the backup, and deletes nothing.
+    /// An absolute path on the coordinator's machine. Null moves the backup to that machine's own disk, and deletes nothing.
     pub folder: Option<String>,
 }
 

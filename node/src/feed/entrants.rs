@@ -7,7 +7,6 @@ use protocol::{
     exam::{Entrant, ExamId},
     feed::{Document, DocumentKey, FeedEntry},
     ids::CandidateId,
-    token::CodeClaim,
 };
 
 use super::{document_file::Documents, stored::Stored};
@@ -51,11 +50,6 @@ impl Entrants {
     pub fn get(&self, id: CandidateId) -> Option<&Entrant> {
         let at = self.position(id)?;
         rows(self.pages[at.page as usize].entry()).get(at.row as usize)
-    }
-
-    pub(super) fn code(&self, id: CandidateId) -> Option<CodeClaim> {
-        let revision = self.pages[self.position(id)?.page as usize].revision();
-        Some(CodeClaim::new(self.get(id)?.candidate.code_hash, revision))
     }
 
     /// Returns whether the candidate has a row. Decodes no page.

@@ -109,10 +109,9 @@ impl Catalogue {
 
     /// Identifies the access code with which the candidate signs in here now.
     pub fn code(&self, id: CandidateId) -> Option<CodeClaim> {
-        self.entrants.values().find_map(|all| all.code(id)).or_else(|| {
-            let unlisted = self.drilled.get(&id).or_else(|| self.former_candidates.get(&id));
-            Some(CodeClaim::new(unlisted?.code_hash, self.revision))
-        })
+        let unlisted = || self.drilled.get(&id).or_else(|| self.former_candidates.get(&id));
+        let known = self.person(id).or_else(unlisted)?;
+        Some(CodeClaim::new(known.code_hash, self.revision_max))
     }
 
     /// Returns whether the candidate has got a new access code since the sign-in that led to this token. The token can

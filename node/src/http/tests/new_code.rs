@@ -2,7 +2,7 @@
 
 use protocol::{
     exam::{EntrantsPage, ExamId},
-    feed::Document,
+    feed::{Document, FeedEntry},
     roster::access_code_hash,
     token::Claims,
 };
@@ -17,13 +17,17 @@ use crate::{attempts::tokens, http::backend::token_keys, service::answers_file::
 const NEW_CODE: &str = "RQPNMLKJHGFEDCBA";
 const START: &str = "sittings/1/start";
 
-/// The centre sends the candidate's page again, with the hash of `code`.
-fn give_code(node: &Node, code: &str) {
+/// Returns the candidate's page with the hash of `code`.
+fn page_with(node: &Node, code: &str) -> Document {
     let (catalogue, exam) = (node.feed.catalogue(), ExamId::of(EXAM));
     let code_key = catalogue.district.as_ref().unwrap().code_key;
     let mut entrant = catalogue.entrant(exam, KEY.candidate).unwrap().clone();
     entrant.candidate.code_hash = access_code_hash(&code_key, KEY.candidate, code);
-    node.receive(Document::Entrants(EntrantsPage::new(exam, 0, vec![entrant])));
+    Document::Entrants(EntrantsPage::new(exam, 0, vec![entrant]))
+}
+
+fn give_code(node: &Node, code: &str) {
+    node.receive(page_with(node, code));
 }
 
 async fn signed_in_anew(node: &Node) -> String {
@@ -106,6 +110,24 @@ async fn a_node_that_hears_of_the_code_later_than_its_peer_accepts_the_new_token
     assert_ended(&second.get("sittings", &old).await);
     first.stop().await;
     second.stop().await;
+}
+
+#[tokio::test]
+async fn a_new_code_from_a_restored_centre_ends_a_sign_in_of_a_higher_revision() {
+    let directory = tempfile::tempdir().unwrap();
+    let node = Node::open(&directory).await;
+    let revision = node.feed.catalogue().revision;
+    for _ in 0..3 {
+        give_code(&node, NEW_CODE);
+    }
+    let old = signed_in_anew(&node).await;
+    let document = page_with(&node, "ABCDEFGHJKLMNPQQ");
+    node.feed
+        .reconcile(vec![FeedEntry { revision, document }], &[])
+        .unwrap();
+    assert_eq!(node.feed.catalogue().revision, revision);
+    assert_ended(&node.post(START, &old, &json!({})).await);
+    node.stop().await;
 }
 
 #[tokio::test]

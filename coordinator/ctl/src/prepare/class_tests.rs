@@ -159,6 +159,16 @@ async fn renew(candidate: CandidateId, client: &Client, output: &Output) -> Resu
 
 async fn renew_all(exam: String, client: &Client, output: &Output) -> Result<(), Failure> {
     let renewed = client.call(RenewSlips { exam: exam.clone() }).await?;
+    let all = client.call(ListSlips { exam: exam.clone() }).await?.len();
+    if all > renewed.len() {
+        output.warn(&format!(
+            "only {} of {all} slips are new; the others belong to another examiner, who can still print them",
+            renewed.len()
+        ));
+    }
+    output.note(&format!(
+        "invigilators need their new code too: parikshactl test sheet {exam}"
+    ));
     show_slips(exam, &renewed, client, output).await
 }
 

@@ -16,7 +16,10 @@ use protocol::{
 use state::{Command, State, SubjectCommand, exam::Exam, examiners::ExaminerCommand, slips::SlipCommand};
 
 use super::{correction::correct_in_exams, walk};
-use crate::{Caller, Handler, Service, ServiceError, blocking, lookup, prepare::slip_codes::derived_code};
+use crate::{
+    Caller, Handler, Service, ServiceError, blocking, exam_day::halls::test_sheets, lookup,
+    prepare::slip_codes::derived_code,
+};
 
 impl Handler for RenewSlip {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
@@ -50,10 +53,18 @@ impl Handler for RenewSlip {
 impl Handler for RenewSlips {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let exam = lookup::exam(&service, &self.exam)?;
+        // An invigilator can let anybody sign in, so that code goes first. The new slips then end such sign-ins too.
+        Box::pin(test_sheets::replace_codes(&service, &caller, &exam)).await?;
         let before: Vec<_> = service.centre.read(|state| {
             let all = state.own_slips(exam.id());
             all.map(|id| (id, present_code(&service, state, id))).collect()
         });
+        if before.is_empty() {
+            return Err(ServiceError::conflict(
+                "no slip was renewed, because none of this test's slips is its owner's. If the test was given to her, \
+                 ask officers to give her the former owner's open tests of this class too",
+            ));
+        }
         let renew = SubjectCommand::Examiners(ExaminerCommand::RenewSlips(exam.id()));
         service.propose(&caller, Command::Subject(renew)).await?;
         let renewed = |state: &State| {

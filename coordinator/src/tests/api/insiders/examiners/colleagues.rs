@@ -106,17 +106,23 @@ async fn the_new_owner_of_a_test_can_end_the_former_owners_access() {
     assert_eq!(codes(&board, FARID, &given).await, known);
     assert!(offers_new_codes(&board, FARID, &given).await);
 
+    let hall_code = async || {
+        let mut made = board.send(FARID, &given.path("hall-sheets"), "").await.unwrap();
+        made["sheets"][0]["code"].take()
+    };
+    let printed = hall_code().await;
     board
         .post(FARID, &given.path("new-codes"), json!({}))
         .await
         .unwrap();
+    assert_ne!(hall_code().await, printed, "it can let anybody sign in");
     let new = codes(&board, FARID, &given).await;
     assert!(new.iter().all(|code| code.is_string() && !known.contains(code)));
     assert_eq!(codes(&board, ESHA, &first).await, [Value::Null, Value::Null]);
     let renew = format!("candidates/{}/slip", first.people[0]);
     refused(board.post(ESHA, &renew, json!({})).await, "from another examiner");
     let renewed = board.post(ESHA, &first.path("new-codes"), json!({})).await;
-    assert_eq!(renewed.unwrap(), json!([]));
+    refused(renewed, "no slip was renewed");
     assert_eq!(codes(&board, FARID, &given).await, new);
     let next = again(&board, ESHA, &first, 2).await;
     assert!(next.people.iter().all(|id| !first.people.contains(id)));

@@ -405,6 +405,11 @@ async fn a_row_that_names_two_people_is_refused_in_a_list_and_doubted_in_an_orde
         let taken = board.post("asha", "exams/tet/registrations", list).await;
         refused(taken, "is that of Ravi Kale");
     }
+    let mut stranger = entry(9, "Ganesh Pawar", "Lata");
+    stranger["patch"]["date_of_birth"] = "1999-09-09".into();
+    let list = json!({ "entries": [stranger] });
+    let taken = board.post("asha", "exams/next/registrations", list).await;
+    refused(taken, "is that of Ravi Kale");
     let rows = json!([
         { "number": 8, "application": "A8", "name": "KALE, UMA V." },
         { "number": 8, "application": "A9" },

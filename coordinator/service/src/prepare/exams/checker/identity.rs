@@ -55,15 +55,19 @@ impl Checker<'_> {
     }
 
     /// Whether a row could hand the number to somebody else. A later list may mend the name or the date of birth of its
-    /// own application, as long as no exam of that person is closed.
+    /// own application, but not both, as long as no exam of that person is closed.
     fn may_be_stranger(&self, id: CandidateId, held: Option<&Registration>, new: &Registration) -> bool {
         let Some(held) = held else {
             return true;
         };
-        let is_changed = held.name != new.name || held.details.date_of_birth != new.details.date_of_birth;
+        let (is_renamed, is_redated) = (
+            held.name != new.name,
+            held.details.date_of_birth != new.details.date_of_birth,
+        );
         let is_closed = |exam: &_| self.state.editions(*exam).next().is_some();
         (!held.application.is_empty() && held.application != new.application)
-            || (is_changed && self.state.exams_of(id).iter().any(is_closed))
+            || (is_renamed && is_redated && !held.details.date_of_birth.is_empty())
+            || ((is_renamed || is_redated) && self.state.exams_of(id).iter().any(is_closed))
     }
 
     /// Refuses a row whose name or date of birth contradicts what is known about the number.

@@ -43,7 +43,7 @@ impl Handler for GetResultProgress {
             let is_current = |one: &ScheduledPublication| !(needs_revision && one.stage.is_final());
             progress.step = match progress.publications.last() {
                 _ if has_portal && progress.unscheduled().is_some_and(is_current) => ResultStep::Schedule,
-                Some(last) if last.unanswered > 0 => ResultStep::Answer,
+                Some(last) if last.unanswered > 0 && !needs_revision => ResultStep::Answer,
                 _ if unmarked > 0 => ResultStep::Mark,
                 _ if !progress.blockers.is_empty() => ResultStep::Rules,
                 _ if !unfinished.is_empty() => ResultStep::Close,

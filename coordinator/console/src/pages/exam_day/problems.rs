@@ -162,7 +162,7 @@ fn words(problem: &Problem, overview: &Overview) -> (String, String) {
                 .with("advice", t("problems.needs_line_or_logs")),
         ),
         Kind::Venues { cause, venues } => return of_venues(*cause, venues, alarm.since, now),
-        other => return of_result(other).unwrap_or_else(|| quoted(alarm)),
+        other => return of_result(other).unwrap_or_else(|| quoted(alarm, overview)),
     };
     (title.into(), advice.into())
 }
@@ -265,12 +265,16 @@ fn venues_step(alarm: &Alarm) -> Option<(String, Text)> {
 }
 
 /// Returns a title and advice that quote the alarm's own text, which the engineer needs.
-fn quoted(alarm: &Alarm) -> (String, String) {
+fn quoted(alarm: &Alarm, overview: &Overview) -> (String, String) {
+    let own_disk = overview.status.own_disk_backup.as_ref();
     let (title, advice) = match &alarm.kind {
         Kind::NodeNotReady { reasons } => (
             t("problems.node_is_not_ready").with("node", &alarm.place),
             reasons.join("; "),
         ),
+        Kind::BackupTrouble { folder, problem } if own_disk.is_some_and(|own| own.folder == *folder) => {
+            (t("problems.backup_needs_drive"), problem.clone())
+        }
         Kind::BackupTrouble { folder, problem } => (
             t("problems.backup_needs_attention").with("folder", folder),
             problem.clone(),

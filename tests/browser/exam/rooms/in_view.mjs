@@ -30,10 +30,9 @@ test("the exam's screens keep in view what a candidate needs", async (t) => {
     await step("the keyboard's focus is never under a bar", tabsAround);
     await step("the banner follows two fingers", pinches);
     await step("saving the answers file is confirmed", savesTheFile);
-    await person.context.unroute("**/api/**");
+    await step("the time and the connection's return are heard while a dialog is open", hearsInADialog);
     await allSaved(person.page);
     await step("the number of unanswered questions is heard before handing in", hearsWhatIsOpen);
-    await step("the time and the banner are heard while a dialog is open", hearsInADialog);
     await person.hasReceipt();
     tell(person);
   });
@@ -238,7 +237,8 @@ async function hearsWhatIsOpen(person) {
 }
 
 /** The browser's accessibility tree is asked, because an inert live region still has its text. */
-async function hearsInADialog({ page, context }) {
+async function hearsInADialog(person) {
+  const { page, context } = person;
   const session = await context.newCDPSession(page);
   const isHeard = async (words) => {
     await page.waitForFunction((text) => document.querySelector("#announcer").textContent.includes(text), words);
@@ -247,18 +247,23 @@ async function hearsInADialog({ page, context }) {
     const said = nodes.filter(({ parentId }) => live.some(({ nodeId }) => nodeId === parentId));
     assert.ok(said.some(({ name }) => name?.value.includes(words)), `"${words}" is in no live region`);
   };
-  await page.locator("dialog[open]").waitFor();
-  // The page believes the time in a node's replies, so its own clock is put forward while it gets none.
-  await context.route("**/api/**", (route) => route.abort());
-  await page.locator("#banner [data-connection]:not([data-connection=back])").waitFor();
-  await isHeard(await page.locator("#banner [data-connection] b").textContent());
-  const left = (await page.locator("[role=timer]").textContent()).split(":").reduce((sum, part) => sum * 60 + Number(part), 0);
-  await page.evaluate((ms) => {
+  // No node answers, so the page goes by its own clock.
+  const putForward = (seconds) => page.evaluate((ms) => {
     const now = performance.now.bind(performance);
     performance.now = () => now() + ms;
-  }, (left - 290) * 1000);
+  }, seconds * 1000);
+  // The banner's note about the file lapses first, or it would be spoken in the same moment as the time.
+  await putForward(60);
+  await page.locator("#banner [data-file]").waitFor({ state: "detached" });
+  await resize(page, SIZES[0]);
+  await person.until("review");
+  await person.press("[data-do=submit]");
+  await page.locator("dialog[open]").waitFor();
+  const left = (await page.locator("[role=timer]").textContent()).split(":").reduce((sum, part) => sum * 60 + Number(part), 0);
+  await putForward(left - 290);
   await isHeard("Minutes left: 5");
   await context.unroute("**/api/**");
-  await page.reload();
-  await page.locator("[role=timer]").waitFor();
+  await isHeard(await page.locator("#banner [data-connection=back] b").textContent());
+  await page.keyboard.press("Escape");
+  await person.until("item");
 }

@@ -7,7 +7,7 @@
 //! | module | what it does |
 //! |---|---|
 //! | `target`, `drive` | validates and stores the configured folder, and reports its status |
-//! | `own_disk` | the backup in the data directory, and the room that it must leave |
+//! | `own_disk`, `room` | the backup in the data directory, and the room that it must leave |
 //! | `series`, `full`, `segment`, `label` | the files on the drive |
 //! | `writer`, `resume` | the thread that appends changes, and where it goes on when the drive connects |
 //! | `maintainer`, `check`, `gaps`, `retention` | the thread that makes full backups, checks them, deletes old ones and copies evidence |
@@ -26,6 +26,7 @@ mod repair;
 mod restore;
 mod resume;
 mod retention;
+mod room;
 mod segment;
 mod series;
 mod settings;

@@ -21,9 +21,10 @@ use super::{
     check::Checker,
     drive::{self, check_folder, check_key_is_absent},
     full::time_in_name,
+    label::Label,
     own_disk::{self, Shortage},
     segment::Position,
-    series::ROOT,
+    series::{ROOT, Series},
     settings::BackupSettings,
 };
 use crate::{
@@ -133,7 +134,7 @@ impl Target {
     fn new(named: Option<Record>, centre: &Centre, data: &Path, key: &ClusterKey) -> Arc<Self> {
         let is_on_own_disk = named.is_none();
         let progress = Progress {
-            record: named.unwrap_or_else(|| own_disk::record(centre, data, key)),
+            record: named.unwrap_or_else(|| own_disk_record(centre, data, key)),
             current_since: tokio::time::Instant::now(),
             connection: None,
             newest_full: Position::default(),
@@ -369,6 +370,24 @@ pub enum NamedBy {
     SoleOfficer,
     /// Somebody on the machine itself who can read the data directory.
     Root,
+}
+
+/// Returns the record that continues the newest series on the own disk. It is never saved, because a copy of the data directory has
+/// its own copy of the series.
+fn own_disk_record(centre: &Centre, data: &Path, key: &ClusterKey) -> Record {
+    let folder = own_disk::folder(data);
+    let newest = Series::all_in(&folder.join(ROOT)).unwrap_or_default().pop();
+    let label = newest
+        .as_ref()
+        .and_then(|series| Label::read(&series.path, key).ok()?);
+    let name = newest.and_then(|series| Some(series.path.file_name()?.to_str()?.to_owned()));
+    Record {
+        folder,
+        series: name.unwrap_or_else(|| new_series_name(centre)),
+        history: label.map_or_default(|label| label.history.id),
+        written_max: u64::MAX,
+        ..Record::default()
+    }
 }
 
 pub(super) fn new_series_name(centre: &Centre) -> String {

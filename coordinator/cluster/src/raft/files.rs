@@ -6,7 +6,7 @@ use std::{collections::BTreeSet, io};
 
 use protocol::{ids::CoordinatorId, time::Instant};
 
-use super::{log_store::LogStore, peer_table::PeerTable, start::set_mark};
+use super::{data_directory::set_mark, log_store::LogStore, peer_table::PeerTable};
 use crate::raft::state_disk::StateDisk;
 
 #[derive(Debug, Clone)]

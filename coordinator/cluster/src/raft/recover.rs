@@ -24,10 +24,11 @@ use protocol::{
 use store::held_file;
 
 use super::{
+    data_directory::{LOG_DIRECTORY, STATE_DIRECTORY},
     peer_table::{self, PeerTable},
     salvage::Salvage,
     settings::RaftSettings,
-    start::{LOG_DIRECTORY, STATE_DIRECTORY, StartError},
+    start_error::StartError,
     state_disk::{ArchiveEntry, StateDiskError, has_database},
     state_machine::{EvictionPolicy, Machine},
     stores::undoing_if_refused,

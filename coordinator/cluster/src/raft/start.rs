@@ -1,8 +1,7 @@
 //! Opens this coordinator's storage and starts Raft. The app calls it once, before it accepts connections.
 
 use std::{
-    io,
-    path::{Path, PathBuf},
+    path::PathBuf,
     sync::{Arc, Mutex, OnceLock, RwLock},
     time::Duration,
 };
@@ -11,26 +10,23 @@ use daemon::{Clock, Tasks};
 use link::Endpoint;
 use openraft::{BasicNode, async_runtime::WatchReceiver};
 use protocol::ids::CoordinatorId;
-use store::{OpenError, disk::Disk, whole_file};
+use store::disk::Disk;
 use tokio::sync::Semaphore;
 
 use super::{
     activity::Activity,
     centre::{Centre, Inner, Raft},
+    data_directory::set_mark,
     files::RaftFiles,
     network::Network,
     peers::Peers,
     rollback_guard::{Floor, RollbackGuard},
     salvage::FrameSource,
-    settings::{RaftSettings, RaftSettingsError},
-    stores::{self, Opened},
-    wal::WalError,
+    settings::RaftSettings,
+    start_error::StartError,
+    stores::{self, Opened, Storage},
 };
-use crate::raft::{local_member::LocalMember, state_disk::StateDiskError};
-
-pub(super) const LOG_DIRECTORY: &str = "raft";
-pub(super) const STATE_DIRECTORY: &str = "state";
-const LOG_MARK: &str = "raft-begun";
+use crate::raft::local_member::LocalMember;
 
 /// How often to check for pending membership changes and for log entries to purge.
 const TIDY_EVERY: Duration = Duration::from_secs(2);
@@ -42,78 +38,6 @@ pub enum Founding {
     First,
     /// It has joined an existing cluster, and requests admission from these coordinators.
     Joined(Vec<(CoordinatorId, String)>),
-}
-
-#[derive(Debug, thiserror::Error)]
-pub enum StartError {
-    #[error(transparent)]
-    Settings(#[from] RaftSettingsError),
-    #[error(transparent)]
-    Log(#[from] WalError),
-    #[error(transparent)]
-    State(#[from] StateDiskError),
-    /// The log or the state in this directory was deleted or rolled back.
-    #[error(
-        "{0} is gone or was put back from an older copy, and this machine of the main server knows no other that has what was in it: put back a copy of the whole data directory, or take it away and join the machine with a new token"
-    )]
-    Wiped(PathBuf),
-    /// Raft's log is damaged or does not continue the state, and there is no peer.
-    #[error(
-        "{cause}, and this machine of the main server knows no other. If somebody has exchanged {data}/state or {data}/raft, put the right one back. Otherwise, as for a copy that was made while the machine ran, stop the service and run `pariksha-coordinator recover --data {data}`, or on one PC `pariksha as-coordinator recover --data {data}`"
-    )]
-    UnusableLog { data: PathBuf, cause: WalError },
-    /// Frames that a start must fold are damaged or missing in this data directory, and there is no peer.
-    #[error(
-        "this machine lacks answers of an open exam, because a file in {0}/archive is damaged or missing. Connect the backup's drive, or copy the folder `archive` of a copy to {0}/archive/copy. If you have neither, stop the service and run `pariksha-coordinator recover --data {0}`, or on one PC `pariksha as-coordinator recover --data {0}`: the exam servers then deliver those answers again"
-    )]
-    LacksFrames(PathBuf),
-    /// `recover` lacks frames in this data directory, and may not rewind their logs.
-    #[error(
-        "a file in {0}/archive is damaged or missing. The exam servers cannot deliver its answers again, because a closing has counted them or the upgrade is not finished. Copy the folder `archive` of a copy to {0}/archive/copy, or restore a backup"
-    )]
-    CannotRewind(PathBuf),
-    /// Somebody deleted, renamed or replaced the files while the coordinator ran.
-    #[error("somebody deleted or replaced the files of Raft's log or of the state")]
-    Deleted,
-    #[error("{path}: {source}; check that this user may write there")]
-    Io {
-        path: PathBuf,
-        #[source]
-        source: io::Error,
-    },
-    #[error("Raft does not start: {0}")]
-    Raft(String),
-}
-
-impl StartError {
-    /// Describes the error without the advice on what to do.
-    pub(super) fn in_short(&self) -> String {
-        match self {
-            Self::Wiped(path) => format!("{} was emptied or is older than the rest", path.display()),
-            other => other.to_string(),
-        }
-    }
-
-    /// Returns whether the stored data is at fault, rather than the machine or the settings.
-    pub(super) fn is_caused_by_data(&self) -> bool {
-        match self {
-            Self::Log(error) => error.is_caused_by_data(),
-            Self::Wiped(_)
-            | Self::State(
-                StateDiskError::Damaged(_)
-                | StateDiskError::Archive(_)
-                | StateDiskError::Open(OpenError::Doubt { .. }),
-            ) => true,
-            Self::State(_)
-            | Self::UnusableLog { .. }
-            | Self::Settings(_)
-            | Self::Io { .. }
-            | Self::Raft(_)
-            | Self::LacksFrames(_)
-            | Self::CannotRewind(_)
-            | Self::Deleted => false,
-        }
-    }
 }
 
 pub struct Start {
@@ -145,7 +69,16 @@ pub async fn start(start: Start, tasks: &Tasks) -> Result<Centre, StartError> {
         Founding::First => Vec::new(),
         Founding::Joined(others) => others.clone(),
     };
-    let opened = stores::open(&start, !seeds.is_empty()).await?;
+    let storage = Storage {
+        id,
+        data: data.clone(),
+        settings: start.settings.clone(),
+        clock: start.clock.clone(),
+        disk: start.disk.clone(),
+        backup: start.backup.clone(),
+        has_seeds: !seeds.is_empty(),
+    };
+    let opened = stores::open(storage).await?;
     let lost = opened.lost.clone();
     let centre = assemble(start, opened, tasks).await?;
     for member in centre.members().into_iter().filter(|member| member.id != id) {
@@ -273,20 +206,6 @@ impl Centre {
         tracing::info!(coordinator = %self.inner.id, "the cluster is founded");
         Ok(())
     }
-}
-
-/// Returns whether this data directory has ever had a Raft log.
-pub fn has_begun(data: &Path) -> bool {
-    data.join(LOG_MARK).exists()
-}
-
-/// Creates the marker file which records, outside the log, that a log exists.
-pub(super) fn set_mark(data: &Path) -> io::Result<()> {
-    let mark = data.join(LOG_MARK);
-    if !mark.exists() {
-        whole_file::mark(&mark)?;
-    }
-    Ok(())
 }
 
 /// Supervises Raft: stops the daemon if Raft fails, and shuts Raft down when the daemon stops. It also creates the

@@ -10,18 +10,21 @@ use std::{
     cell::RefCell,
     fs, io,
     path::{Path, PathBuf},
-    sync::OnceLock,
+    sync::{Arc, OnceLock},
     thread,
 };
 
-use store::{durable::Checkpoint, held_file, whole_file};
+use daemon::Clock;
+use protocol::ids::CoordinatorId;
+use store::{disk::Disk, durable::Checkpoint, held_file, whole_file};
 
 use super::{
+    data_directory::{LOG_DIRECTORY, STATE_DIRECTORY, has_begun},
     log_store::LogStore,
     peer_table::PeerTable,
-    salvage::Salvage,
+    salvage::{FrameSource, Salvage},
     settings::RaftSettings,
-    start::{LOG_DIRECTORY, STATE_DIRECTORY, Start, StartError, has_begun},
+    start_error::StartError,
     state_disk::{ARCHIVE_DIRECTORY, StateDiskError, has_database},
     state_machine::{EvictionPolicy, Machine},
     wal::Wal,
@@ -47,77 +50,95 @@ pub(super) struct Opened {
     pub(super) lost: Option<String>,
 }
 
-/// Opens the storage of `start`. `has_seeds` is whether the coordinator has joined other ones.
-pub(super) async fn open(start: &Start, has_seeds: bool) -> Result<Opened, StartError> {
-    let (id, data, settings) = (start.id, start.data.clone(), start.settings.clone());
-    let (disk, backup) = (start.disk.clone(), start.backup.clone());
-    let eviction_policy = EvictionPolicy::new(start.clock.clone(), &settings);
-    let opening = daemon::blocking::spawn(move || {
-        let io = |source| StartError::Io {
-            path: data.clone(),
-            source,
-        };
-        fs::create_dir_all(&data).map_err(io)?;
-        let others = PeerTable::open(&data).map_err(io)?;
-        let is_new = !has_begun(&data);
-        let ((wal, machine), lost) = if has_seeds || others.addresses().iter().any(|(other, _)| *other != id)
-        {
-            // The backup's drive may be slow or hang, so it is searched only if there is no peer.
-            let read = |may_be_empty| {
-                read(
-                    &data,
-                    &settings,
-                    &eviction_policy,
-                    Salvage::default(),
-                    may_be_empty,
-                )
-            };
-            match read(is_new) {
-                Err(error) if error.is_caused_by_data() => {
-                    let lost = format!(
-                        "machine {id} of the main server could not use what was on its disk ({}) and takes everything from the others; what was there lies in {}, to be deleted once all machines are in order",
-                        error.in_short(),
-                        set_aside(&data).map_err(io)?.display()
-                    );
-                    (read(true)?, Some(lost))
-                }
-                stores => (stores?, None),
-            }
-        } else {
-            let stores = undoing_if_refused(&data, |salvage| {
-                let backup = Some(&*backup);
-                read(
-                    &data,
-                    &settings,
-                    &eviction_policy,
-                    Salvage { backup, ..salvage },
-                    is_new,
-                )
-            });
-            (stores.map_err(|error| with_advice(error, &data))?, None)
-        };
-        machine.state_disk().resume_journal()?;
-        let log = LogStore::new(wal.begin()?);
-        if let Some(applied) = machine.last_applied() {
-            log.raise_vote_to(applied)?;
-        }
-        for name in [LOG_DIRECTORY, STATE_DIRECTORY] {
-            whole_file::note(&data.join(name), NOTE);
-        }
-        machine.wait_for(disk.clone());
-        Ok(Opened {
-            log: log
-                .purging_after(machine.applied(), machine.failed())
-                .waiting_for(disk),
-            machine,
-            others,
-            is_new,
-            lost,
-        })
-    });
-    opening
+/// Where a coordinator's storage is, and what can replace its lost parts.
+pub(super) struct Storage {
+    pub(super) id: CoordinatorId,
+    pub(super) data: PathBuf,
+    pub(super) settings: RaftSettings,
+    pub(super) clock: Arc<dyn Clock>,
+    pub(super) disk: Disk,
+    pub(super) backup: Arc<FrameSource<'static>>,
+    /// Whether the coordinator has joined other ones.
+    pub(super) has_seeds: bool,
+}
+
+pub(super) async fn open(storage: Storage) -> Result<Opened, StartError> {
+    daemon::blocking::spawn(move || open_blocking(storage))
         .await
         .map_err(|error| StartError::Raft(error.to_string()))?
+}
+
+fn open_blocking(storage: Storage) -> Result<Opened, StartError> {
+    let Storage {
+        id,
+        data,
+        settings,
+        clock,
+        disk,
+        backup,
+        has_seeds,
+    } = storage;
+    let eviction_policy = EvictionPolicy::new(clock, &settings);
+    let io = |source| StartError::Io {
+        path: data.clone(),
+        source,
+    };
+    fs::create_dir_all(&data).map_err(io)?;
+    let others = PeerTable::open(&data).map_err(io)?;
+    let is_new = !has_begun(&data);
+    let ((wal, machine), lost) = if has_seeds || others.addresses().iter().any(|(other, _)| *other != id) {
+        // The backup's drive may be slow or hang, so it is searched only if there is no peer.
+        let read = |may_be_empty| {
+            read(
+                &data,
+                &settings,
+                &eviction_policy,
+                Salvage::default(),
+                may_be_empty,
+            )
+        };
+        match read(is_new) {
+            Err(error) if error.is_caused_by_data() => {
+                let lost = format!(
+                    "machine {id} of the main server could not use what was on its disk ({}) and takes everything from the others; what was there lies in {}, to be deleted once all machines are in order",
+                    error.in_short(),
+                    set_aside(&data).map_err(io)?.display()
+                );
+                (read(true)?, Some(lost))
+            }
+            stores => (stores?, None),
+        }
+    } else {
+        let stores = undoing_if_refused(&data, |salvage| {
+            let backup = Some(&*backup);
+            read(
+                &data,
+                &settings,
+                &eviction_policy,
+                Salvage { backup, ..salvage },
+                is_new,
+            )
+        });
+        (stores.map_err(|error| with_advice(error, &data))?, None)
+    };
+    machine.state_disk().resume_journal()?;
+    let log = LogStore::new(wal.begin()?);
+    if let Some(applied) = machine.last_applied() {
+        log.raise_vote_to(applied)?;
+    }
+    for name in [LOG_DIRECTORY, STATE_DIRECTORY] {
+        whole_file::note(&data.join(name), NOTE);
+    }
+    machine.wait_for(disk.clone());
+    Ok(Opened {
+        log: log
+            .purging_after(machine.applied(), machine.failed())
+            .waiting_for(disk),
+        machine,
+        others,
+        is_new,
+        lost,
+    })
 }
 
 /// Runs `check`, which opens the state with the salvage that it gets. If that fails, the database and the archive are

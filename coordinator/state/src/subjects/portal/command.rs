@@ -19,7 +19,7 @@ use protocol::{
 };
 use serde::{Deserialize, Serialize};
 
-use super::{Answered, Portal, after, exam_servers::APPROVED_LEVEL};
+use super::{Answered, Portal, after};
 use crate::{
     model::{
         bounds::{REASON_BYTES_MAX, TITLE_BYTES_MAX, count_within, optional_text, room, size, text},
@@ -45,6 +45,8 @@ const PORTALS_MAX: usize = 16;
 const NOTICES_MAX: usize = 20;
 const LANGUAGES_MAX: usize = 16;
 const URL_BYTES_MAX: usize = 200;
+/// The feature level from which a link needs the officers' approval.
+pub(super) const APPROVED_LEVEL: u16 = 13;
 const LINKS_AT_ONCE_MAX: usize = 200;
 const LINK_BYTES_MAX: usize = 300;
 const CA_BYTES_MAX: usize = 16 * 1024;

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use protocol::{site::Site, time::Instant};
 
+use super::command::APPROVED_LEVEL;
 use crate::{
     model::{command::Command, effects::Changes},
     state::State,
@@ -13,9 +14,6 @@ use crate::{
 
 /// The feature level from which the portals' board file lists the districts.
 const LISTED_LEVEL: u16 = 12;
-
-/// The feature level from which a link needs the officers' approval.
-pub(super) const APPROVED_LEVEL: u16 = 13;
 
 /// A portal links to a district's first node, and to one more in case that does not open.
 const LINKS_MAX: usize = 2;

@@ -4,7 +4,6 @@ mod centre;
 mod certificates;
 mod changes;
 mod commands;
-mod damage;
 mod evidence;
 mod files;
 mod guessing;

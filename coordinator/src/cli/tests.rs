@@ -1,7 +1,5 @@
 //! What `init` makes and refuses.
 
-mod refusals;
-
 use std::os::unix::fs::PermissionsExt;
 
 use cluster::keys::cluster_key::ClusterKey;

@@ -84,7 +84,6 @@ mod tests {
                 electives: None,
             }),
             stays: Stays::default(),
-            code: None,
         }
     }
 

@@ -35,9 +35,6 @@ use super::{
     problem::Problem,
 };
 
-/// The pages show no time that is older than this.
-const ZONE_DAYS_BACK: i64 = 100;
-
 /// The path prefix of the API. All other paths belong to the pages.
 const API: &str = "/api/";
 
@@ -75,10 +72,10 @@ impl Routes {
             metrics.save(response.status(), seconds);
         } else {
             let zone = &self.backend.feed().catalogue().zone;
-            for (name, value) in zone.page_headers(ZONE_DAYS_BACK, self.backend.when().at) {
-                if let Ok(value) = header::HeaderValue::from_str(&value) {
-                    response.headers_mut().insert(name, value);
-                }
+            if !zone.is_india()
+                && let Ok(name) = header::HeaderValue::from_str(zone.name())
+            {
+                response.headers_mut().insert(protocol::zone::HEADER, name);
             }
             let route = response.extensions_mut().remove::<MatchedPath>();
             metrics.routed(route.as_ref(), response.status(), seconds);

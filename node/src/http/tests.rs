@@ -11,7 +11,6 @@ mod hall;
 mod handed_in;
 mod keys;
 mod lobby;
-mod new_code;
 mod node;
 mod overload;
 mod parking;

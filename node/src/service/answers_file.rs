@@ -81,8 +81,6 @@ pub enum ImportError {
 struct ImportContext<'a> {
     key: AttemptKey,
     outline: &'a Outline,
-    /// Whether the candidate has got a new access code since the sign-in of the file's last epoch.
-    is_code_replaced: bool,
 }
 
 fn opened(keys: &[Hash], file: &Bytes) -> Result<(AttemptKey, AnswersFile), AnswersFileError> {
@@ -136,12 +134,9 @@ impl Importer {
         let sitting = catalogue.sittings.get(&key.sitting);
         let paper = sitting.ok_or(ImportError::NoSitting(key.sitting))?.paper;
         let notice = catalogue.papers.get(&paper).ok_or(ImportError::NoPaper(paper))?;
-        let last_token = file.tokens.values().next_back();
-        let claims = last_token.and_then(|token| keys.claims(token).ok());
         let context = ImportContext {
             key,
             outline: &notice.outline,
-            is_code_replaced: claims.is_some_and(|claims| catalogue.is_code_replaced(&claims)),
         };
         let stays = Stays::of(&file.tokens, keys, key, self.attempts.when().at);
         let mut imported = Imported::of(key, file.made_at);
@@ -170,7 +165,7 @@ impl Importer {
                 Err(fault) => imported.refuse_all(&requests, fault),
             }
         }
-        imported.handed_in = self.hand_in(context, file, stays).await?;
+        imported.handed_in = self.hand_in(context.key, file, stays).await?;
         Ok(())
     }
 
@@ -210,7 +205,7 @@ impl Importer {
 
     async fn hand_in(
         &self,
-        context: &ImportContext<'_>,
+        key: AttemptKey,
         file: &AnswersFile,
         stays: &Stays,
     ) -> Result<HandedIn, ImportError> {
@@ -225,10 +220,6 @@ impl Importer {
             Ok(stay) => stay.epoch,
             Err(fault) => return refused(&fault),
         };
-        if context.is_code_replaced {
-            return refused(&NEW_CODE);
-        }
-        let key = context.key;
         let existing = self.attempts.table().slot(key);
         let was_handed_in = existing.read(|held| held.merged.submission().is_some());
         let request = SubmitRequest { id, digest, epoch };
@@ -276,9 +267,6 @@ const OTHER_ANSWERS: &str = "the candidate handed in other answers than this exa
 
 const GONE_ON: &str = "the candidate went on at another device since this file was made, and hands in there; the answers \
      are kept";
-
-const NEW_CODE: &str = "the candidate has got a new access code since this sign-in, and hands in with that code; the \
-     answers are kept";
 
 fn given(kept: &LocalResponse) -> AnswerRequest {
     AnswerRequest {

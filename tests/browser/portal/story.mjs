@@ -41,8 +41,7 @@ for (const person of PEOPLE.slice(0, 2)) {
     await phone.taps("sign-out");
     await phone.shows("home.lead");
     assert.equal(await phone.page.evaluate(() => sessionStorage.length), 0);
-    const { "pariksha-last-sign-in": last, ...others } = await phone.page.evaluate(() => ({ ...localStorage }));
-    assert.deepEqual([JSON.parse(last).person, Object.values(others)], [null, [medium]]);
+    assert.deepEqual(await phone.page.evaluate(() => Object.values(localStorage)), [medium]);
   }));
 
   inStep("interim", `in ${medium} she is upheld, and qualifies by it`, () => onPhone(medium, async (phone) => {

@@ -3,8 +3,6 @@
 mod damage;
 mod drive;
 mod histories;
-mod own_disk;
-mod trial;
 
 use std::fs;
 

@@ -11,7 +11,7 @@ use tokio::time::Instant;
 use upkeep::drives;
 
 use super::{
-    drive, label, own_disk, resume,
+    drive, label, resume,
     segment::{SEGMENT_BYTES, SegmentWriter},
     series::ROOT,
     target::{ContinuousBackup, Target},
@@ -36,11 +36,15 @@ struct Writer<'a> {
 
 pub(super) fn run(backup: &ContinuousBackup) {
     while !backup.stop.is_cancelled() {
-        let target = backup.target();
+        let Some(target) = backup.target() else {
+            backup.centre.hold_log_after(None);
+            thread::sleep(TICK);
+            continue;
+        };
         if let Err(error) = Writer::connect(backup, &target).and_then(Writer::follow) {
             let mut progress = target.progress();
             (progress.writer_problem, progress.needs_room) =
-                (Some(target.problem(&error)), drive::is_full(&error));
+                (Some(drive::problem(&error)), drive::is_full(&error));
             drop(progress);
             thread::sleep(PROBE_EVERY);
         }
@@ -53,12 +57,8 @@ impl<'a> Writer<'a> {
         // Check that the key is this cluster's. Nobody could restore a backup encrypted with another key.
         authority::of_cluster(&backup.centre, &backup.key).map_err(anyhow::Error::msg)?;
         let folder = target.record().folder;
-        if target.is_on_own_disk {
-            own_disk::prepare(&folder)?;
-        } else {
-            fs::metadata(folder.join(ROOT))?;
-            drives::check_separate(&folder, &backup.data)?;
-        }
+        fs::metadata(folder.join(ROOT))?;
+        drives::check_separate(&folder, &backup.data)?;
         let history = backup.centre.read(recorded_history);
         let (series, after) = resume::position(backup, target)?;
         backup.save(target, |record| {
@@ -98,7 +98,6 @@ impl<'a> Writer<'a> {
                 }
             } else if probed_at.elapsed() >= PROBE_EVERY {
                 self.file.probe()?;
-                self.backup.check_room(self.target)?;
                 probed_at = Instant::now();
             }
             thread::sleep(TICK);

@@ -5,7 +5,6 @@
 mod checking;
 mod file;
 mod history;
-mod preview;
 mod question;
 mod scripts;
 mod single;
@@ -25,7 +24,7 @@ use papers::{
 use protocol::ids::{ItemNo, SittingId};
 use state::{Command, GivenMark, MARKERS, MarkerRole, ScriptId, ScriptMarks};
 
-pub(crate) use self::{history::history, preview::preview};
+pub(crate) use self::history::history;
 use crate::{
     Caller, Handler, Remedy, Service, ServiceError,
     access::approvals::countersign,

@@ -9,7 +9,6 @@ mod evidence;
 mod evidence_copier;
 mod evidence_sources;
 mod files;
-mod links;
 mod notices;
 mod portals;
 mod refill;

@@ -6,7 +6,6 @@
 
 mod adjustment;
 mod command;
-mod fingerprint;
 #[cfg(test)]
 mod golden;
 

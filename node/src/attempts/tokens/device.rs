@@ -108,7 +108,6 @@ mod tests {
             expires: Instant(0),
             attempt: None,
             stays: Stays::default(),
-            code: None,
         }
     }
 

@@ -158,7 +158,6 @@ mod tests {
             expires: Instant(2_000),
             attempt: None,
             stays: Stays::default(),
-            code: None,
         }
     }
 

@@ -4,7 +4,7 @@ use serde::Serialize;
 
 use super::PendingRequest;
 use crate::{
-    KeyPreview, OutstandingSite, RequestedMark,
+    ChangedMark, KeyPreview, OutstandingSite,
     close::closings::{ClosingPreview, ExceptionPreview},
     exam_day::amendments::AmendmentPreview,
     machines::zone::ZonePreview,
@@ -23,9 +23,8 @@ macro_rules! previews {
         #[serde(untagged)]
         pub enum ActPreview {
             $($(#[$doc])* $variant(Box<$type>),)*
-            /// The marks that an officer enters under another person's name, or that a moderator gives against both
-            /// markers.
-            Marks(Vec<RequestedMark>),
+            /// The marks that an officer enters under another person's name.
+            Marks(Vec<ChangedMark>),
         }
 
         $(impl From<$type> for ActPreview {

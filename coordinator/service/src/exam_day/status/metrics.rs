@@ -354,18 +354,17 @@ impl VenueGauges {
                     .set(whole(one.venues()));
             }
         }
-        // Join the alarms, because a district has a separate one for each sitting.
-        let mut troubled = BTreeMap::<_, BTreeSet<&str>>::new();
+        // Sum the alarms, because a district has a separate one for each sitting.
+        let mut troubled = BTreeMap::<_, usize>::new();
         for alarm in overview.problems.iter().map(|problem| &problem.alarm) {
             if let AlarmKind::Venues { cause, venues } = &alarm.kind {
-                troubled
+                *troubled
                     .entry(labels(&alarm.place.to_string(), cause.name()))
-                    .or_default()
-                    .extend(venues.iter().map(|one| one.name.as_str()));
+                    .or_default() += venues.len();
             }
         }
         for (labels, venues) in troubled {
-            self.troubled.get_or_create(&labels).set(count(venues.len()));
+            self.troubled.get_or_create(&labels).set(count(venues));
         }
     }
 }

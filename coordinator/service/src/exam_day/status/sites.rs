@@ -44,8 +44,6 @@ pub(super) struct SiteSitting {
     pub(super) opens: Instant,
     pub(super) closes: Instant,
     pub(super) ends: Instant,
-    /// Whether its exam was closed, which can happen before `ends`.
-    pub(super) is_closed: bool,
 }
 
 /// Groups the [`counted_sittings`] by the sites at which they take place. It iterates over sittings rather than sites,
@@ -69,7 +67,6 @@ pub(super) fn sittings_by_site(state: &State, now: Instant) -> BTreeMap<Site, Ve
                     opens: terms.opens(),
                     closes: terms.closes(),
                     ends: terms.ends(),
-                    is_closed: state.is_closed(sitting.id),
                 });
             }
         }
@@ -134,15 +131,13 @@ impl SiteStatus {
 
     /// Returns the sittings that can still be begun.
     pub(super) fn coming(&self, now: Instant) -> impl Iterator<Item = &SiteSitting> {
-        self.sittings
-            .iter()
-            .filter(move |one| now < one.closes && !one.is_closed)
+        self.sittings.iter().filter(move |one| now < one.closes)
     }
 
     pub(super) fn due(&self, now: Instant) -> impl Iterator<Item = &SiteSitting> {
         self.sittings
             .iter()
-            .filter(move |one| is_due(one.opens, one.ends, now) && !one.is_closed)
+            .filter(move |one| is_due(one.opens, one.ends, now))
     }
 
     /// Returns the alarm location for `sitting` at this site. A reserve is listed under its original's number.

@@ -32,8 +32,11 @@ pub(super) fn alarms(
     now: Instant,
 ) -> Vec<Alarm> {
     let mut alarms = Vec::new();
-    for sitting in attendance.unfinished(site, now) {
+    for sitting in site.due(now) {
         let counts = attendance.at(site.site, sitting.original);
+        if counts.handed_in == counts.expected {
+            continue;
+        }
         let released = state.released_at(sitting.paper);
         let found = obstacle(site, sitting, counts, released, now)
             .filter(|(cause, ..)| has_leader || *cause != Cause::NotHeard || !site.is_heard());
@@ -136,16 +139,10 @@ pub(super) fn group(alarms: Vec<Alarm>) -> Vec<Alarm> {
             cause,
             Cause::JoinedLate | Cause::Upkeep | Cause::AnswersOutstanding
         );
-        let sitting = alarm.place.sitting.as_ref().map(|named| SittingId(named.id));
-        if !stands_apart {
-            let is_new = listed.insert((district, venue.name.clone(), None));
-            // A cause that stops candidates is listed for each sitting, because each needs its own change.
-            let stops_another =
-                cause <= Cause::NotHeard && listed.insert((district, venue.name.clone(), sitting));
-            if !is_new && !stops_another {
-                continue;
-            }
+        if !stands_apart && !listed.insert((district, venue.name.clone())) {
+            continue;
         }
+        let sitting = alarm.place.sitting.as_ref().map(|named| SittingId(named.id));
         let (group, venues) = groups.entry((cause, district, sitting)).or_insert_with(|| {
             let place = AlarmPlace {
                 venue: None,

@@ -3,7 +3,6 @@
 
 mod attendance;
 mod banks;
-mod colleagues;
 mod create;
 mod doubts;
 mod ending;

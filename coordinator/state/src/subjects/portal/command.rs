@@ -1,10 +1,7 @@
 //! The commands about portals, notices and objections, and their entries in the audit log. None of them changes a
-//! result, so one person can issue each alone, except the approval of links.
+//! result, so one person can issue each alone.
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    ops::Bound,
-};
+use std::{collections::BTreeMap, ops::Bound};
 
 use exams::board::BoardDetails;
 use exams::portal::{
@@ -45,10 +42,6 @@ const PORTALS_MAX: usize = 16;
 const NOTICES_MAX: usize = 20;
 const LANGUAGES_MAX: usize = 16;
 const URL_BYTES_MAX: usize = 200;
-/// The feature level from which a link needs the officers' approval.
-pub(super) const APPROVED_LEVEL: u16 = 13;
-const LINKS_AT_ONCE_MAX: usize = 200;
-const LINK_BYTES_MAX: usize = 300;
 const CA_BYTES_MAX: usize = 16 * 1024;
 const CURSOR_BYTES_MAX: usize = 100;
 /// The maximum number of objections over the cluster's lifetime.
@@ -82,17 +75,12 @@ pub enum PortalCommand {
     SetBoard(BoardDetails) = 9,
     /// Like [`Self::Collect`], for objections whose promised evidence file has not reached the portal.
     CollectAwaitingEvidence(ExamId, Vec<(CandidateId, Objection)>) = 10,
-    /// Lets portals and nodes link to these addresses. It is an act.
-    ApproveLinks(BTreeSet<String>) = 11,
 }
 
 impl Rules for PortalCommand {
     fn spec(&self) -> CommandSpec {
         let (name, retry, audit) = match self {
             Self::SetBoard(_) => return CommandSpec::new("set board's details", 10, AtMostOnce, Audited),
-            Self::ApproveLinks(_) => {
-                return CommandSpec::new("approve links", APPROVED_LEVEL, AtMostOnce, Audited);
-            }
             Self::SetPortal(_) => ("invite portal", AtMostOnce, Audited),
             Self::RemovePortal(_) => ("remove portal", AtMostOnce, Audited),
             Self::PostNotice(_) => ("post notice", AtMostOnce, Audited),
@@ -114,7 +102,7 @@ impl Rules for PortalCommand {
     }
 
     fn needs_two_officers(&self, _: &State) -> bool {
-        matches!(self, Self::ApproveLinks(_))
+        false
     }
 
     fn check(&self, state: &State, at: Instant) -> Result<(), Rejection> {
@@ -140,7 +128,6 @@ impl Rules for PortalCommand {
                 room("portals", others.count(), PORTALS_MAX)
             }
             Self::SetBoard(details) => check_details(details),
-            Self::ApproveLinks(urls) => check_links(urls),
             Self::RemovePortal(url) => known_portal(url),
             Self::PostNotice(texts) => check_notice(state, texts),
             Self::RemoveNotice(id) => {
@@ -210,7 +197,6 @@ impl Rules for PortalCommand {
                 tables.board_details.put(changes, (), details.clone());
                 change_board(state, at, changes, |_| ());
             }
-            Self::ApproveLinks(urls) => state.approve_links(urls, changes),
             Self::SetPortal(new) => change_board(state, at, changes, |board| board.set_portal(new)),
             Self::RemovePortal(url) => change_board(state, at, changes, |board| {
                 board.portals.retain(|one| one.url != *url);
@@ -279,7 +265,6 @@ impl Rules for PortalCommand {
                     .collect();
                 format!("in {}: {:.100}", list(texts.keys()), words.join(" "))
             }
-            Self::ApproveLinks(urls) => urls.iter().cloned().collect::<Vec<_>>().join(", "),
             Self::SetBoard(details) => describe_details(details),
             Self::RemoveNotice(id) => format!("the notice of {}", utc(*id)),
             Self::Schedule(exam, number, timing) => {
@@ -328,17 +313,6 @@ fn check_text(what: &str, text: &str) -> Result<(), Rejection> {
         return Err(Rejection::Empty { what: what.into() });
     }
     invalid(text_refusal(text))
-}
-
-fn check_links(urls: &BTreeSet<String>) -> Result<(), Rejection> {
-    if urls.is_empty() {
-        return Err(Rejection::Empty {
-            what: "the list of addresses".into(),
-        });
-    }
-    count_within("addresses at once", urls.len(), LINKS_AT_ONCE_MAX)?;
-    urls.iter()
-        .try_for_each(|url| text("an address", url, LINK_BYTES_MAX))
 }
 
 fn check_details(details: &BoardDetails) -> Result<(), Rejection> {

@@ -143,7 +143,6 @@ impl Bench {
             elsewhere,
             release: ReleaseState::Released,
             stay,
-            has_new_code: false,
         };
         decide_start(&self.state, request, now)
     }

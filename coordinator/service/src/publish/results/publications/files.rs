@@ -18,7 +18,11 @@ use state::results::Approved;
 
 use crate::{
     Caller, Handler, Service, ServiceError, lookup,
-    publish::results::{handler::on_exam, sheets::Sheets, stored},
+    publish::results::{
+        handler::on_exam,
+        sheets::Sheets,
+        stored::{self, Brief},
+    },
 };
 
 const LEAVES_PER_CHUNK: usize = 1_000;
@@ -33,7 +37,7 @@ impl Handler for ListPublications {
 }
 
 pub(super) fn shown(row: &Approved<state::results::Publication>) -> PublicationRow {
-    let brief = stored::brief(&row.value);
+    let brief: Brief = serde_json::from_str(&row.value.summary).unwrap_or_default();
     PublicationRow {
         number: row.value.number,
         stage: row.value.stage,

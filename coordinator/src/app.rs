@@ -48,7 +48,7 @@ use store::{
 use self::{leader_tasks::LeaderTasks, maintenance::Maintenance, upgrade_finisher::UpgradeFinisher};
 use crate::{
     config::{self, CoordinatorSettings},
-    data_dir::{founding_file, members_file::MembersFile},
+    data_dir::{founding_file, lost_file, members_file::MembersFile},
 };
 
 /// How long tasks may take to end at shutdown.
@@ -104,6 +104,7 @@ pub async fn start(
     let endpoint = Endpoint::bind_by(address, &identity, Guests::Welcome, times, settings.link.limits())?;
     let link_address = endpoint.local_addr()?;
     answer_tcp(settings, &endpoint, link_address, &tasks);
+    check_pending_work(data)?;
     let founding = founding(data)?;
     let advertised = advertised(settings, link_address, &founding).await;
     let centre = raft::start(
@@ -374,6 +375,15 @@ fn hosts(data: &Path, addresses: &[&str]) -> Vec<String> {
         given.truncate(link::HTTPS_NAMES_MAX - addresses.len());
     }
     authority::https_names(&given, addresses)
+}
+
+/// Fails if a file that [`Maintenance`] needs is unreadable. That would end the coordinator after Raft has written.
+fn check_pending_work(data: &Path) -> Result<()> {
+    founding_file::read(data).context("founding.bin cannot be read")?;
+    founding_file::read_zone(data).context("founding-zone.json cannot be read")?;
+    lost_file::read(data).context("lost.json cannot be read")?;
+    cluster::history::pending(data).context("history.json cannot be read")?;
+    Ok(())
 }
 
 fn founding(data: &Path) -> Result<Founding> {

@@ -8,7 +8,8 @@ use serde::{Deserialize, Serialize};
 use crate::{
     choices::ElectiveMask,
     epoch::{Epoch, Stays},
-    ids::{CandidateId, DeviceTag, DistrictId, GrantId, SittingId},
+    hash::Hash,
+    ids::{CandidateId, DeviceTag, DistrictId, GrantId, Revision, SittingId},
     time::Instant,
 };
 
@@ -29,6 +30,18 @@ pub struct Claims {
     /// another node. Empty in a token from an older node.
     #[serde(default)]
     pub stays: Stays,
+    /// The access code that was in force at the sign-in. `None` in a token from 0.8.0 or earlier, which can only
+    /// continue its attempt.
+    #[serde(default)]
+    pub code: Option<CodeClaim>,
+}
+
+/// Identifies a candidate's access code, as a node knew it at one revision of its feed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CodeClaim {
+    /// The first bytes of the code's hash.
+    tag: u32,
+    revision: Revision,
 }
 
 /// The claims about an attempt, which another node needs in order to take the attempt over.
@@ -58,6 +71,21 @@ pub struct AttemptClaim {
     /// The electives that the attempt began with, if its paper has any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub electives: Option<ElectiveMask>,
+}
+
+impl CodeClaim {
+    /// Creates the claim from a [`crate::roster::Candidate::code_hash`], and the revision of the document that has it.
+    pub fn new(code_hash: Hash, revision: Revision) -> Self {
+        let [first, second, third, fourth, ..] = code_hash.0;
+        let tag = u32::from_be_bytes([first, second, third, fourth]);
+        Self { tag, revision }
+    }
+
+    /// Returns whether `known` is another code that came after this one. A node that has not heard of a new code yet
+    /// knows an earlier one, and must accept the tokens that its peer has issued for the new code.
+    pub fn is_replaced_by(self, known: Self) -> bool {
+        self.tag != known.tag && self.revision <= known.revision
+    }
 }
 
 impl AttemptClaim {

@@ -23,6 +23,10 @@ const STAMP_BYTES: usize = "2027-01-31 09:00:00".len();
 
 /// The HTTP response header in which servers name their zone. It is left out for [`Zone::INDIA`].
 pub const HEADER: &str = "pariksha-zone";
+/// The header in which nodes and portals give their pages [`Zone::offsets`], whenever they send [`HEADER`].
+pub const OFFSETS_HEADER: &str = "pariksha-offsets";
+/// [`Zone::offsets`] looks this far ahead, which is further than a sitting or a publication is planned.
+const OFFSETS_AHEAD_MS: i64 = 800 * DAY_MS;
 
 /// An IANA time zone. The default is India's, which every installation had up to version 0.7.0.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -125,6 +129,31 @@ impl Zone {
     /// Returns every [`Self::day`] that overlaps the period from `from` to `to`, inclusive.
     pub fn days(&self, from: Instant, to: Instant) -> impl Iterator<Item = Day> + use<> {
         (self.day(from).0..=self.day(to).0).map(Day)
+    }
+
+    /// Lists the offsets from UTC that are in force from `since` until two years after `now`, such as
+    /// `0:3600,1806195600:7200`. Each follows the Unix time at which it begins, and both are in seconds. Pages show times by
+    /// these, because a browser's own rules may be older or newer than the ones that printed the slips.
+    pub fn offsets(&self, since: Instant, now: Instant) -> String {
+        let (rules, since) = (self.rules(), timestamp(since).unwrap_or_default());
+        let changes = rules
+            .following(since)
+            .take_while(|change| change.timestamp().as_millisecond() <= now.plus_ms(OFFSETS_AHEAD_MS).0)
+            .map(|change| format!("{}:{}", change.timestamp().as_second(), change.offset().seconds()));
+        let first = format!("0:{}", rules.to_offset(since).seconds());
+        std::iter::once(first)
+            .chain(changes)
+            .collect::<Vec<_>>()
+            .join(",")
+    }
+
+    /// Returns the response headers that tell a page this zone, for times up to `days_back` before `now`.
+    pub fn page_headers(&self, days_back: i64, now: Instant) -> Vec<(&'static str, String)> {
+        if self.is_india() {
+            return Vec::new();
+        }
+        let offsets = self.offsets(now.plus_ms(-days_back * DAY_MS), now);
+        vec![(HEADER, self.to_string()), (OFFSETS_HEADER, offsets)]
     }
 
     /// Returns the date that a calendar on the wall shows at `at`.

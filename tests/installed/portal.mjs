@@ -149,6 +149,7 @@ export async function portalBehindNginx() {
   await machine.follow("sudo install -m 600");
   await machine.follow("sed s/results", { HOST: SECOND });
   await machine.follow("sudo systemctl reload nginx");
+  await board.ctl(`portal links --approve https://${FIRST}`);
   await inStep();
   const { result, objecting, objections_url: elsewhere } = await myExam(SECOND);
   assert.deepEqual([result.status, objecting, elsewhere], ["qualified", "elsewhere", `https://${FIRST}`]);

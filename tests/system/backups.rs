@@ -197,6 +197,15 @@ async fn only_a_second_copy_without_the_key_is_taken(cluster: &Cluster, drive: &
     fs::remove_file(&copy)?;
     staff::refused(backup::check(cluster, drive.path()).await, "no complete backup")?;
     drive.follow(&data).await?;
+    until("the drive has replaced the backup on the own disk", async || {
+        ensure!(
+            fs::read_dir(data.join("backup/pariksha-backup"))?
+                .next()
+                .is_none()
+        );
+        Ok(())
+    })
+    .await?;
     fs::write(&copy, &key)?;
     backup::until_alarm(cluster, "key is on the same drive").await?;
     let metrics = backup::get(cluster, "/metrics").await?.text().await?;

@@ -159,11 +159,14 @@ impl Sample {
             .await?;
         until("the upgrade finishes", async || self.ctl("upgrade finish").await).await?;
 
-        let list = "number,name,district\n1002,Candidate Twoo,pune\n";
-        fs::write(self.folder.path().join("list.csv"), list)?;
         self.ctl("exam create new --title New --token-file first").await?;
-        self.ctl("candidate import list.csv --exam new --token-file first")
-            .await?;
+        // Only the known name gets the roster's number. A later list may change it.
+        for name in ["Candidate Two", "Candidate Twoo"] {
+            let list = format!("number,name,district\n1002,{name},pune\n");
+            fs::write(self.folder.path().join("list.csv"), list)?;
+            self.ctl("candidate import list.csv --exam new --token-file first")
+                .await?;
+        }
         self.ctl("candidate export 1002 --out 1002.json --token-file first")
             .await?;
         let exported = fs::read_to_string(self.folder.path().join("1002.json"))?;

@@ -57,8 +57,8 @@ pub use mark::keys::{
     CHANGES_NAMED_MAX, KeyChange, KeyCorrected, KeyEffect, KeyPreview, MarksChange, ReachedTest, TestEffect,
 };
 pub use mark::marks::bodies::{
-    ChangedMark, MarkedQuestion, MarkingRow, MarksTaken, MarksWithdrawn, NewMark, ScriptToMark, SetTolerance,
-    SittingItem,
+    ChangedMark, MarkedQuestion, MarkingRow, MarksTaken, MarksWithdrawn, NewMark, RequestedMark,
+    ScriptToMark, SetTolerance, SittingItem,
 };
 pub use mark::{
     analysis::AnalysisRow,

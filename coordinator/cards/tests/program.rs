@@ -64,16 +64,16 @@ fn stream(filing: Filing, names: &[&str], edit: impl Fn(&mut AdmitCard)) -> Vec<
 }
 
 fn add_contact(card: &mut AdmitCard, privacy: &str) {
-    let mut contact = CardContact::default();
-    contact.telephone = "020 0000 0000".into();
-    contact.email = "help@council.example".into();
-    contact.portal_url = "https://results.council.example".into();
-    contact.privacy = [
+    let privacy = [
         ("mr".into(), privacy.into()),
         ("en".into(), "Not this one".into()),
-    ]
-    .into();
-    card.contact = Some(contact);
+    ];
+    card.contact = Some(CardContact {
+        telephone: "020 0000 0000".into(),
+        email: "help@council.example".into(),
+        portal_url: "https://results.council.example".into(),
+        privacy: privacy.into(),
+    });
 }
 
 fn run(bytes: &[u8], out: &Path, arguments: &[&str]) -> Output {

@@ -1,5 +1,5 @@
 //! The continuous backup: full backups, and the applied Raft entries after them, in a folder on another disk
-//! (`docs/decisions/0062-a-backup-follows-the-log.md`).
+//! or, until one is named, in the data directory (`docs/decisions/0062-a-backup-follows-the-log.md`).
 //!
 //! Only the backup's own three threads access the drive, and they hold no Raft lock while they do. So a drive that hangs
 //! delays nothing else.
@@ -7,6 +7,7 @@
 //! | module | what it does |
 //! |---|---|
 //! | `target`, `drive` | validates and stores the configured folder, and reports its status |
+//! | `own_disk`, `room` | the backup in the data directory, and the room that it must leave |
 //! | `series`, `full`, `segment`, `label` | the files on the drive |
 //! | `writer`, `resume` | the thread that appends changes, and where it goes on when the drive connects |
 //! | `maintainer`, `check`, `gaps`, `retention` | the thread that makes full backups, checks them, deletes old ones and copies evidence |
@@ -20,10 +21,12 @@ mod full;
 mod gaps;
 mod label;
 mod maintainer;
+mod own_disk;
 mod repair;
 mod restore;
 mod resume;
 mod retention;
+mod room;
 mod segment;
 mod series;
 mod settings;
@@ -50,7 +53,7 @@ use crate::{keys::cluster_key::ClusterKey, raft::Centre};
 
 const REPORT_EVERY: Duration = Duration::from_millis(500);
 
-/// Starts the backup's threads. They idle until a folder is configured.
+/// Starts the backup's threads.
 pub fn start(
     centre: Centre,
     key: ClusterKey,

@@ -15,6 +15,7 @@
 //! | `centre`, `loading`, `proposer`, `membership` | the API for the rest of the coordinator |
 //! | `backup`, `restored` | write the state and all frames as a sequence of pieces, and restore them |
 //! | `archiver`, `scrubber`, `repair`, `pacer` | seal journals, and check and repair what is stored, with rests in between |
+//! | `stores` | opens the log and the state, and leaves them as they were if it refuses them |
 //! | `salvage` | gets back the damaged frames that a start needs |
 //! | `missing` | lets backups and snapshots do without archive files that are lost |
 //! | `changes` | applied entries for the continuous backup |
@@ -28,6 +29,7 @@ mod backup;
 mod centre;
 mod changes;
 mod checksum;
+mod data_directory;
 mod entry_cache;
 mod fetch;
 mod files;
@@ -59,9 +61,11 @@ mod server;
 mod settings;
 mod snapshot;
 mod start;
+mod start_error;
 mod state_disk;
 mod state_machine;
 mod storage_reports;
+mod stores;
 mod target;
 mod types;
 mod upgrade;
@@ -72,7 +76,8 @@ pub(crate) mod tests;
 
 pub(crate) use backup::{check_whole, frames_in, missing_in};
 pub use centre::{Centre, Member, MemberRole};
-pub(crate) use changes::{BACKUP_RECORD, Changes, NextChanges};
+pub(crate) use changes::{BACKUP_RECORD, Changes, NextChanges, OWN_DISK_BACKUP};
+pub use data_directory::has_begun;
 pub use files::RaftFiles;
 pub use message::{StorageReport, UpgradeStep};
 pub use peer_heartbeat::disk_nearly_full;
@@ -85,7 +90,8 @@ pub(crate) use restored::{discard_state, take_back_with_changes};
 pub use salvage::FrameSource;
 pub(crate) use server::serve;
 pub use settings::{RaftSettings, RaftSettingsError};
-pub use start::{Founding, Start, StartError, has_begun, start};
+pub use start::{Founding, Start, start};
+pub use start_error::StartError;
 pub use state_disk::StateDiskError;
 pub(crate) use state_disk::{ArchiveRepair, FileKey, Span};
 pub use state_machine::{LoadedScores, LoadedSitting};

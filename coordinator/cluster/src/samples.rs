@@ -1,5 +1,11 @@
 //! Sample commands for the tests of this crate and of the whole coordinator.
 
+use std::{
+    collections::BTreeMap,
+    fs, io,
+    path::{Path, PathBuf},
+};
+
 use bytes::Bytes;
 use protocol::{
     exam::{ExamId, batch_of},
@@ -100,4 +106,20 @@ pub fn sitting(exam: &str, paper: PaperRef, title: &str, opens: Instant, closes:
         batch: batch_of(exam),
         order_secret: Hash::ZERO,
     })
+}
+
+/// Lists everything below `dir`, each file with its hash. It leaves out the lock and the ballast, which store nothing.
+pub fn files_below(dir: &Path) -> io::Result<BTreeMap<PathBuf, Option<blake3::Hash>>> {
+    let mut files = BTreeMap::new();
+    for entry in fs::read_dir(dir)? {
+        let path = entry?.path();
+        if path.is_dir() {
+            files.extend(files_below(&path)?);
+            files.insert(path, None);
+        } else if !path.ends_with("running") && !path.ends_with("ballast") {
+            let hash = blake3::hash(&fs::read(&path)?);
+            files.insert(path, Some(hash));
+        }
+    }
+    Ok(files)
 }

@@ -156,6 +156,7 @@ fn for_examiners() -> Vec<Route> {
         Post "/exams/{exam}/colleagues", access::examiners::SetColleagues => examiners::set_colleagues;
         Post "/exams/{exam}/owner", access::examiners::GiveTest => examiners::give;
         Post "/exams/{exam}/slips/code", prepare::slips::RenewSlip => slips::renew;
+        Post "/exams/{exam}/slips/codes", prepare::slips::RenewSlips => slips::renew_all;
         Post "/exams/{exam}/slips/hall-code", exam_day::halls::ReplaceTestCode => slips::replace_hall_code;
     }
 }
@@ -322,6 +323,7 @@ fn the_portal() -> Vec<Route> {
         Get "/portal/waiting", publish::portal::GetSchedule => portal::schedule::waiting;
         Upload "/portal/invite", publish::portal::InvitePortal => portal::invite;
         Post "/portal/remove", publish::portal::RemovePortal => portal::remove;
+        Post "/portal/links", publish::portal::ApprovePortalLinks => portal::approve_links;
         Post "/portal/notices", publish::portal::PostNotice => portal::post_notice;
         Post "/portal/notices/{id}/remove", publish::portal::RemoveNotice => portal::remove_notice;
         Get "/exams/{exam}/publications/{number}/schedule", publish::portal::SchedulePublication => portal::schedule::page;

@@ -196,10 +196,16 @@ pub struct MyExam {
     /// false.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_test: bool,
+    /// Whether another exam of the candidate may be missing from the reply, because a file is damaged. Omitted if false.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub may_lack_others: bool,
     /// Whether a test shows only marks. It then has no other route, and `publication` has the number 0. Omitted if
     /// false.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_marks_only: bool,
+    /// Whether a test hides ranks. It then gives no proof file, which would have the rank. Omitted if false.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub hides_ranks: bool,
 }
 
 /// A round of objections that ended before the time that the board had announced.
@@ -328,7 +334,7 @@ pub struct Before {
 pub enum Objecting {
     /// Objections are accepted at this portal.
     Open,
-    /// Objections are accepted at [`MyExam::objections_url`].
+    /// Objections are accepted at another portal: [`MyExam::objections_url`], once officers have approved that link.
     Elsewhere,
     /// The closing time has passed, or the publication accepts no objections.
     Closed,

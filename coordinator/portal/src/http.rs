@@ -43,6 +43,9 @@ use self::{
 };
 use crate::{cache::Cache, service::Portal, settings::HttpSettings};
 
+/// The page shows times of publications up to this age by the zone's rules, and older ones by the earliest offset.
+const ZONE_DAYS_BACK: i64 = 3650;
+
 /// The handler of the public listener, which serves candidates, schools and the centre.
 pub(crate) struct PublicSite {
     portal: Arc<Portal>,
@@ -90,11 +93,11 @@ impl PublicSite {
                 let address = self.forwarded_for(&head.headers).unwrap_or(peer.address);
                 let done = visitors::respond(self, route, head, body, address).await;
                 let mut reply = done.unwrap_or_else(|error| refusal::to_visitor(&self.portal, error));
-                let zone = self.portal.snapshot().catalogue.board.zone();
-                if !zone.is_india()
-                    && let Ok(name) = HeaderValue::from_str(zone.name())
-                {
-                    reply.headers_mut().insert(protocol::zone::HEADER, name);
+                let (catalogue, now) = (self.portal.library.catalogue(), self.portal.now());
+                for (name, value) in catalogue.board.zone().page_headers(ZONE_DAYS_BACK, now) {
+                    if let Ok(value) = HeaderValue::from_str(&value) {
+                        reply.headers_mut().insert(name, value);
+                    }
                 }
                 reply
             }

@@ -91,8 +91,16 @@ impl Library {
         filled(empty, &lock(&self.held))
     }
 
+    /// Marks the files in which a request has met damage, so that the centre sends them again, and opens what has changed.
     pub(crate) fn refresh(&self) -> io::Result<()> {
         let mut held = lock(&self.held);
+        for (name, one) in held.iter() {
+            if one.opened.as_ref().is_ok_and(|one| one.file().take_failed_read())
+                && let Err(error) = self.mark(name)
+            {
+                tracing::error!(file = %name, %error, "a file cannot be marked as damaged");
+            }
+        }
         let (versions, before) = (self.versions()?, held.len());
         held.retain(|name, _| versions.contains_key(name));
         let mut has_changed = held.len() != before;
@@ -124,7 +132,7 @@ impl Library {
     }
 
     /// Verifies every byte of every file. A damaged file is marked, so that the centre sends it again. It is still
-    /// served meanwhile, because each record in it is authenticated separately.
+    /// served meanwhile, because each read is checked separately.
     pub(crate) fn check_all(&self) -> Vec<(FileName, Result<(), String>)> {
         let opened = |(name, one): (&FileName, &Held)| {
             (

@@ -80,17 +80,22 @@ impl Portal {
     }
 
     /// Signs a candidate in, and returns their exams, newest first. An exam with a damaged file is left out, so that
-    /// the others can still be shown.
+    /// the others can still be shown, and those say so.
     pub(crate) fn my_exams(&self, credentials: &Credentials) -> Result<Vec<MyExam>, Error> {
         let snapshot = self.snapshot();
         let look = || {
-            let (mut all, mut failure) = (Vec::new(), None);
+            let mut all = Vec::new();
+            let mut failure = self.tests.has_unreadable().then_some(Error::Content("file"));
             let exams = snapshot.catalogue.exams.values().map(|exam| {
                 let signed_in = snapshot.sign_in(exam, credentials.candidate, &credentials.code)?;
                 signed_in.map(|one| self.my_exam(&one)).transpose()
             });
             let tests = self.tests.tests_of(credentials.candidate);
-            for found in exams.chain(tests.iter().map(|name| self.my_test(name, credentials))) {
+            let tests = tests.iter().map(|name| {
+                self.my_test(name, credentials)
+                    .inspect_err(|error| self.check_test(name, error))
+            });
+            for found in exams.chain(tests) {
                 match found {
                     Ok(mine) => all.extend(mine),
                     Err(error) => failure = Some(error),
@@ -99,7 +104,12 @@ impl Portal {
             all.sort_by_key(|one| Reverse(one.publication.live_at));
             match failure {
                 Some(error) if all.is_empty() => return Err(error),
-                Some(error) => self.report(&error),
+                Some(error) => {
+                    self.report(&error);
+                    for one in &mut all {
+                        one.may_lack_others = true;
+                    }
+                }
                 None => {}
             }
             Ok(Some(all).filter(|all| !all.is_empty()))
@@ -117,11 +127,21 @@ impl Portal {
         then: impl FnOnce(&SignedIn<'_>) -> Result<T, Error>,
     ) -> Result<T, Error> {
         let tests = self.tests.tests_of(credentials.candidate);
-        let snapshot = if tests.iter().any(|name| **name == *exam) {
-            self.test_snapshot(exam)?
-        } else {
-            self.snapshot()
-        };
+        if !tests.iter().any(|name| **name == *exam) {
+            return self.in_snapshot(&self.snapshot(), credentials, exam, then);
+        }
+        self.test_snapshot(exam)
+            .and_then(|snapshot| self.in_snapshot(&snapshot, credentials, exam, then))
+            .inspect_err(|error| self.check_test(exam, error))
+    }
+
+    fn in_snapshot<T>(
+        &self,
+        snapshot: &Snapshot,
+        credentials: &Credentials,
+        exam: &str,
+        then: impl FnOnce(&SignedIn<'_>) -> Result<T, Error>,
+    ) -> Result<T, Error> {
         let look = || match snapshot.catalogue.exams.get(exam) {
             Some(exam) => snapshot.sign_in(exam, credentials.candidate, &credentials.code),
             None => Ok(None),
@@ -249,7 +269,8 @@ impl Portal {
         self.guessing
             .admit(guess, now_ms)
             .inspect_err(|_| outcomes.count("throttled"))?;
-        let found = look()?;
+        // A fault counts as a failed guess, because the right code might have opened another exam.
+        let found = look().inspect_err(|_| self.guessing.count_failure(guess, now_ms))?;
         if found.is_none() {
             self.guessing.count_failure(guess, now_ms);
             outcomes.count("refused");

@@ -4,6 +4,7 @@ mod centre;
 mod certificates;
 mod changes;
 mod commands;
+mod damage;
 mod evidence;
 mod files;
 mod guessing;

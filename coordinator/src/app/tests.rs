@@ -6,7 +6,6 @@ use state::{Command, LEVEL, State};
 use super::*;
 use crate::{
     cli,
-    data_dir::lost_file,
     harness::{self, Cluster, LONG},
 };
 

@@ -37,7 +37,7 @@ pub(super) struct Backup {
     /// Keep a backup current in this folder from now on. It must be on another disk. With the package, a drive's device will do
     #[arg(long)]
     follow: bool,
-    /// End what --follow began. Nothing is deleted
+    /// End what --follow began, and keep the backup on this machine's own disk. Nothing is deleted
     #[arg(long, conflicts_with_all = ["out", "follow"])]
     stop: bool,
 }

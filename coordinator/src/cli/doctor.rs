@@ -233,7 +233,7 @@ fn continuous_backup(backup: &BackupStatus) -> Finding {
         None => "",
         Some(BackupCheck::TrialRestore) => " Its last check was a trial restore.",
         Some(BackupCheck::Reading) => {
-            " Its last check only read it, because this disk has no room for a trial restore."
+            " Its last check only read it, because this machine could not finish a trial restore, which needs room and memory."
         }
     };
     Finding::good("backup", format!("It is kept current in {folder}.{checked}"))
@@ -248,7 +248,7 @@ fn last_backup(data: &Path, now: Instant) -> Finding {
         }
         Ok(_) | Err(_) => {
             let said = format!(
-                "None was made on this machine in the last {BACKUP_DAYS_MAX} days. Have one kept current on another disk:"
+                "It goes to this machine's own disk, and no backup file was made in the last {BACKUP_DAYS_MAX} days. Have one kept current on another disk:"
             );
             Finding::warning("backup", said, FOLLOW)
         }

@@ -65,7 +65,7 @@ pub(super) fn stop(run: &Run) -> Result<()> {
     }
 
     Ok(stdout::line(
-        "This machine keeps no backup current from now on. Nothing was deleted.",
+        "From now on, this machine keeps its backup only on its own disk. Nothing was deleted.",
     )?)
 }
 

@@ -7,7 +7,7 @@ use anyhow::{Context, Result, bail};
 use cluster::{history, keys::own_certificates::IDENTITY_DIRECTORY, raft};
 use daemon::{Clock, SystemClock, machine::OwnData, telemetry};
 use link::{Identity, PeerName};
-use protocol::{ids::CoordinatorId, time::Instant};
+use protocol::{history::History, ids::CoordinatorId, time::Instant};
 
 use super::Run;
 use crate::{
@@ -45,8 +45,15 @@ pub(super) fn run(recover: &Recover) -> Result<()> {
         bail!(COST);
     }
     let _own = OwnData::take(data, "pariksha-coordinator run")?;
+    let pending = history::pending(data).context("history.json cannot be read")?;
     let recovered = make_alone(CoordinatorId(id), data, &settings)?;
-    begin_history(data, &recovered).with_context(|| data.display().to_string())?;
+    begin_history(data, pending.as_ref(), &recovered).with_context(|| data.display().to_string())?;
+    if let Some(aside) = &recovered.unused_log {
+        telemetry::say(format_args!(
+            "WARNING: the folder `raft` did not fit the folder `state`, as in a copy that was made while the machine ran. It now lies in {}. What officers did after `state` was copied is lost.",
+            aside.display()
+        ));
+    }
     for log in &recovered.rewound {
         telemetry::say(format_args!(
             "WARNING: the files lacked answers of log {log}. Keep exam server {} running until `parikshactl sitting reconcile` balances: it delivers them again.",
@@ -72,12 +79,9 @@ pub(super) fn run(recover: &Recover) -> Result<()> {
 }
 
 /// Begins a history that replaces the one that the lost coordinators still have.
-fn begin_history(data: &Path, recovered: &raft::Recovered) -> std::io::Result<()> {
-    let (mut next, pending) = (
-        history::draw(Instant(SystemClock.wall_ms())),
-        history::pending(data)?,
-    );
-    next.replace(pending.as_ref().unwrap_or(&recovered.history), recovered.last);
+fn begin_history(data: &Path, pending: Option<&History>, recovered: &raft::Recovered) -> std::io::Result<()> {
+    let mut next = history::draw(Instant(SystemClock.wall_ms()));
+    next.replace(pending.unwrap_or(&recovered.history), recovered.last);
     history::write_pending(data, &next)
 }
 

@@ -103,10 +103,14 @@ pub(super) fn restore(flags: &Restore) -> Result<()> {
         place
     };
     place.refuse_existing()?;
+    let existed = place.data.exists();
     let held = make_centre(flags, &place, &key).inspect_err(|_| {
         // The directory was empty before, and a retry needs it empty again.
         for entry in place.entries() {
             let _ = fs::remove_dir_all(&entry).or_else(|_| fs::remove_file(&entry));
+        }
+        if !existed {
+            let _ = fs::remove_dir(&place.data);
         }
     })?;
     stdout::line(format_args!(
@@ -182,11 +186,8 @@ fn make_centre(flags: &Restore, place: &MachineArguments, key: &ClusterKey) -> R
         None => setup::install_key(&flags.cluster_key)?,
     };
     place.write_config(&key_file)?;
-    if let Some((context, carried)) = context.zip(flags.context.as_ref()) {
+    if let Some(context) = &context {
         context.write(&place.data)?;
-        // Also update the copy given with `--context`, because parikshactl prefers an ops.json in its own folder. That
-        // may fail on a read-only USB drive.
-        let _ = context.write_to(carried);
     } else if key_gives_token(held, key) {
         let context = ContextFile {
             urls: vec![place.ops_url()],
@@ -204,6 +205,11 @@ fn make_centre(flags: &Restore, place: &MachineArguments, key: &ClusterKey) -> R
     let ca = authority::opened(&held.cluster, key).map_err(anyhow::Error::msg)?;
     // Save the identity last, because its presence marks the data directory as complete.
     init::make_identity(place, &ca, held.by.0, Instant(SystemClock.wall_ms()))?.save(&directory)?;
+    if let Some((context, carried)) = context.zip(flags.context.as_ref()) {
+        // Also update the copy given with `--context`, because parikshactl prefers an ops.json in its own folder. That
+        // may fail on a read-only USB drive.
+        let _ = context.write_to(carried);
+    }
     Ok(restoration)
 }
 

@@ -1,5 +1,7 @@
 //! What `init` makes and refuses.
 
+mod refusals;
+
 use std::os::unix::fs::PermissionsExt;
 
 use cluster::keys::cluster_key::ClusterKey;

@@ -29,31 +29,33 @@ export function t(key, values = {}) {
   return (text ?? key).replace(/\{(\w+)\}/gu, (_, name) => String(values[name] ?? ""));
 }
 
-const INDIA = "Asia/Kolkata";
-let timeZone = localStorage.getItem("hall-zone") ?? INDIA;
+const INDIAS_OFFSETS = "0:19800";
+let offsets = localStorage.getItem("hall-offsets") ?? INDIAS_OFFSETS;
 
 /**
- * Takes the zone from a node's response, which names it unless it is India's. A browser that does not know the zone uses its own.
+ * Takes the zone's offsets from a node's response, which gives them unless it is India's. The browser's own rules may be years old.
  * @param {Headers} headers
  */
 export function noteZone(headers) {
-  const named = headers.get("Pariksha-Zone") ?? INDIA;
-  if (named === timeZone) return;
-  try {
-    new Intl.DateTimeFormat("en", { timeZone: named }).format();
-    timeZone = named;
-  } catch {
-    ({ timeZone } = new Intl.DateTimeFormat().resolvedOptions());
-  }
-  localStorage.setItem("hall-zone", timeZone);
+  const listed = headers.has("Pariksha-Zone") ? headers.get("Pariksha-Offsets") : INDIAS_OFFSETS;
+  if (!listed || listed === offsets) return;
+  offsets = listed;
+  localStorage.setItem("hall-offsets", offsets);
+}
+
+/** A date whose time in UTC is what the zone's clocks show. @param {number} ms */
+function wallClock(ms) {
+  const changes = offsets.split(",").map((change) => change.split(":").map(Number)).reverse();
+  const [, offset] = changes.find(([since]) => since * 1000 <= ms) ?? changes[0];
+  return new Date(ms + offset * 1000);
 }
 
 /** @param {number} ms */
-export const seconds = (ms) => new Date(ms).toLocaleTimeString("en-GB", { timeZone });
+export const seconds = (ms) => wallClock(ms).toLocaleTimeString("en-GB", { timeZone: "UTC" });
 /** @param {number} ms */
 export const clock = (ms) => seconds(ms).slice(0, 5);
 /** @param {number} ms */
-export const day = (ms) => new Date(ms).toLocaleDateString(`${root.lang}-IN-u-nu-latn`, { dateStyle: "long", timeZone });
+export const day = (ms) => wallClock(ms).toLocaleDateString(`${root.lang}-IN-u-nu-latn`, { dateStyle: "long", timeZone: "UTC" });
 /** A minute that has begun counts. @param {number} ms */
 export const minutes = (ms) => Math.ceil(ms / 60_000);
 /** Such as 5 min, or 1 min 30 s. @param {number} ms */

@@ -84,6 +84,7 @@ mod tests {
                 electives: None,
             }),
             stays: Stays::default(),
+            code: None,
         }
     }
 

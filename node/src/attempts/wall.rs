@@ -4,6 +4,7 @@
 //! locked computer. So this node then serves no examiner's test, whichever of the two was planned first.
 
 use protocol::{
+    amendment::Replacement,
     exam::ExamId,
     ids::{AttemptKey, CandidateId},
     sitting::Sitting,
@@ -33,8 +34,9 @@ pub fn is_only_in_tests(catalogue: &Catalogue, table: &AttemptTable, id: Candida
     })
 }
 
-/// Returns whether the board has any day between `from` and `until`. A sitting has every day on which it may be sat,
-/// allowing for extra time of up to its duration. The centre predicts this in `State::board_days`.
+/// Returns whether the board has any day between `from` and `until`. A sitting with a candidate at this site has every
+/// day on which it may be sat, allowing for extra time of up to its duration. The centre predicts this in
+/// `State::board_days`.
 pub fn has_board_day(catalogue: &Catalogue, from: Instant, until: Instant) -> bool {
     catalogue.sittings.values().any(|sitting| {
         catalogue.zone.day(sitting.opens) <= catalogue.zone.day(until)
@@ -43,7 +45,16 @@ pub fn has_board_day(catalogue: &Catalogue, from: Instant, until: Instant) -> bo
                     .zone
                     .day(sitting.closes.plus_ms(sitting.duration_ms.into()))
             && claims_its_days(catalogue, sitting)
+            && has_candidates(catalogue, sitting)
     })
+}
+
+fn has_candidates(catalogue: &Catalogue, sitting: &Sitting) -> bool {
+    let resit = catalogue.replacements.get(&catalogue.original_of(sitting.id));
+    match resit.and_then(Replacement::candidates) {
+        Some(named) => named.iter().any(|id| catalogue.admits(sitting, *id)),
+        None => catalogue.admitted(sitting).next().is_some(),
+    }
 }
 
 fn is_walled(catalogue: &Catalogue, exam: ExamId) -> bool {

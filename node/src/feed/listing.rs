@@ -12,6 +12,7 @@ use protocol::{
     needs::{Need, Needs},
     roster::Candidate,
     sitting::Sitting,
+    token::{Claims, CodeClaim},
 };
 
 use super::Catalogue;
@@ -104,6 +105,20 @@ impl Catalogue {
     /// Looks up a candidate in any list. Their access code is the same in all lists.
     pub fn person(&self, id: CandidateId) -> Option<&Candidate> {
         self.any_entrant(id).map(|one| &one.candidate)
+    }
+
+    /// Identifies the access code with which the candidate signs in here now.
+    pub fn code(&self, id: CandidateId) -> Option<CodeClaim> {
+        let unlisted = || self.drilled.get(&id).or_else(|| self.former_candidates.get(&id));
+        let known = self.person(id).or_else(unlisted)?;
+        Some(CodeClaim::new(known.code_hash, self.revision_max))
+    }
+
+    /// Returns whether the candidate has got a new access code since the sign-in that led to this token. The token can
+    /// then only deliver answers.
+    pub fn is_code_replaced(&self, claims: &Claims) -> bool {
+        let codes = claims.code.zip(self.code(claims.candidate));
+        codes.is_some_and(|(claimed, known)| claimed.is_replaced_by(known))
     }
 
     /// Returns the number of distinct people in all lists.

@@ -117,7 +117,8 @@ fn during_the_exam() -> [Route; 5] {
             .summary("Save responses in my device's own stay, until a week after the token expired")
             .description(
                 "Answered only when what is acknowledged is durable. A repeat is harmless. A response after the deadline is kept \
-                 as late; one after handing in is kept but not scored by itself.",
+                 as late; one after handing in is kept but not scored by itself. After a new access code, this is all \
+                 that an earlier token can do.",
             )
             .takes::<ResponsesForm>()
             .returns::<ResponsesReply<'_>>()

@@ -281,6 +281,14 @@ pub(super) fn check_district(catalogue: &Catalogue, claims: &Claims) -> Result<(
     }
 }
 
+/// Refuses a token whose access code was replaced. Every request but a save must pass this.
+pub(super) fn check_code(catalogue: &Catalogue, claims: &Claims) -> Result<(), Problem> {
+    if catalogue.is_code_replaced(claims) {
+        return Err(Problem::code_replaced());
+    }
+    Ok(())
+}
+
 pub(super) fn not_withdrawn(catalogue: &Catalogue, paper: PaperRef) -> Result<(), Problem> {
     match catalogue.withdrawn.get(&paper) {
         Some(reason) => Err(Problem::withdrawn(paper, reason)),

@@ -78,7 +78,7 @@ pub(super) fn mark(response: &mut Response, origin: Option<HeaderValue>) {
         headers.insert(header::ACCESS_CONTROL_ALLOW_ORIGIN, origin);
         headers.insert(
             header::ACCESS_CONTROL_EXPOSE_HEADERS,
-            value("Asked, Retry-After, ETag, Look-Again-Ms, Server-Time-Ms, Pariksha-Zone"),
+            value("Asked, Retry-After, ETag, Look-Again-Ms, Server-Time-Ms, Pariksha-Zone, Pariksha-Offsets"),
         );
     }
 }

@@ -19,10 +19,13 @@ use protocol::{
 use serde::de::DeserializeOwned;
 
 use super::{
-    backend::{Backend, check_district, token_keys},
+    backend::{Backend, check_code, check_district, token_keys},
     problem::{Problem, TOKEN_EXPIRED},
 };
-use crate::{attempts::tokens::WRITE_GRACE_MS, feed::Catalogue};
+use crate::{
+    attempts::tokens::{TokenError, WRITE_GRACE_MS},
+    feed::Catalogue,
+};
 
 /// The client's IP address, which is stored in each request's extensions.
 #[derive(Debug, Clone, Copy)]
@@ -56,19 +59,14 @@ pub struct OnAttempt {
     pub attempt: AttemptClaim,
 }
 
-/// Like [`OnAttempt`], but also accepts a token that expired within [`WRITE_GRACE_MS`]. Use it only for saving answers
-/// and submitting.
+/// Like [`OnAttempt`], but also accepts a token that expired within [`WRITE_GRACE_MS`], or whose access code was
+/// replaced. Use it only for saving answers and, with [`check_code`], for submitting.
 #[derive(Debug)]
 pub struct WriteAccess(pub OnAttempt);
 
 impl OnAttempt {
-    /// Validates the attempt token in `headers`.
-    pub(super) fn of(headers: &HeaderMap, backend: &Backend, now: Instant) -> Result<Self, Problem> {
-        Self::under(&backend.feed().catalogue(), headers, backend, now)
-    }
-
-    /// Like [`Self::of`], for a caller that already has the catalogue.
-    pub(super) fn under(
+    /// Validates the attempt token in `headers`, but not its access code.
+    fn under(
         catalogue: &Catalogue,
         headers: &HeaderMap,
         backend: &Backend,
@@ -170,7 +168,13 @@ impl FromRequestParts<Backend> for SignedIn {
 
     async fn from_request_parts(parts: &mut Parts, backend: &Backend) -> Result<Self, Problem> {
         let catalogue = backend.feed().catalogue();
-        claims_of(&catalogue, &parts.headers, backend, backend.when().at).map(Self)
+        let claims = claims_of(&catalogue, &parts.headers, backend, backend.when().at)?;
+        check_code(&catalogue, &claims)?;
+        // Nothing shows whether this sign-in's code is still in force, and signing in again interrupts no exam.
+        if claims.code.is_none() && claims.attempt.is_none() {
+            return Err(TokenError::Expired.into());
+        }
+        Ok(Self(claims))
     }
 }
 
@@ -197,7 +201,10 @@ impl FromRequestParts<Backend> for OnAttempt {
     type Rejection = Problem;
 
     async fn from_request_parts(parts: &mut Parts, backend: &Backend) -> Result<Self, Problem> {
-        Self::of(&parts.headers, backend, backend.when().at)
+        let catalogue = backend.feed().catalogue();
+        let token = Self::under(&catalogue, &parts.headers, backend, backend.when().at)?;
+        check_code(&catalogue, &token.claims)?;
+        Ok(token)
     }
 }
 

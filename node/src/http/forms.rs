@@ -247,7 +247,7 @@ pub struct ResponsesReply<'a> {
     /// District time when the reply was made, by which the page sets its timer.
     pub server_time: Instant,
     /// Whether the token's epoch is still the attempt's latest. False once the attempt has moved to another device or
-    /// node.
+    /// node, or the candidate has a new access code.
     pub epoch_current: bool,
     /// Why the paper was withdrawn or the sitting cancelled, if it was: what was saved stays, and the page tells the candidate.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -35,6 +35,9 @@ use super::{
     problem::Problem,
 };
 
+/// The pages show no time that is older than this.
+const ZONE_DAYS_BACK: i64 = 100;
+
 /// The path prefix of the API. All other paths belong to the pages.
 const API: &str = "/api/";
 
@@ -72,10 +75,10 @@ impl Routes {
             metrics.save(response.status(), seconds);
         } else {
             let zone = &self.backend.feed().catalogue().zone;
-            if !zone.is_india()
-                && let Ok(name) = header::HeaderValue::from_str(zone.name())
-            {
-                response.headers_mut().insert(protocol::zone::HEADER, name);
+            for (name, value) in zone.page_headers(ZONE_DAYS_BACK, self.backend.when().at) {
+                if let Ok(value) = header::HeaderValue::from_str(&value) {
+                    response.headers_mut().insert(name, value);
+                }
             }
             let route = response.extensions_mut().remove::<MatchedPath>();
             metrics.routed(route.as_ref(), response.status(), seconds);

@@ -11,6 +11,7 @@ mod hall;
 mod handed_in;
 mod keys;
 mod lobby;
+mod new_code;
 mod node;
 mod overload;
 mod parking;

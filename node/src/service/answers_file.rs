@@ -81,6 +81,8 @@ pub enum ImportError {
 struct ImportContext<'a> {
     key: AttemptKey,
     outline: &'a Outline,
+    /// Whether the candidate has got a new access code since the sign-in of the file's last epoch.
+    is_code_replaced: bool,
 }
 
 fn opened(keys: &[Hash], file: &Bytes) -> Result<(AttemptKey, AnswersFile), AnswersFileError> {
@@ -134,9 +136,12 @@ impl Importer {
         let sitting = catalogue.sittings.get(&key.sitting);
         let paper = sitting.ok_or(ImportError::NoSitting(key.sitting))?.paper;
         let notice = catalogue.papers.get(&paper).ok_or(ImportError::NoPaper(paper))?;
+        let last_token = file.tokens.values().next_back();
+        let claims = last_token.and_then(|token| keys.claims(token).ok());
         let context = ImportContext {
             key,
             outline: &notice.outline,
+            is_code_replaced: claims.is_some_and(|claims| catalogue.is_code_replaced(&claims)),
         };
         let stays = Stays::of(&file.tokens, keys, key, self.attempts.when().at);
         let mut imported = Imported::of(key, file.made_at);
@@ -165,7 +170,7 @@ impl Importer {
                 Err(fault) => imported.refuse_all(&requests, fault),
             }
         }
-        imported.handed_in = self.hand_in(context.key, file, stays).await?;
+        imported.handed_in = self.hand_in(context, file, stays).await?;
         Ok(())
     }
 
@@ -205,7 +210,7 @@ impl Importer {
 
     async fn hand_in(
         &self,
-        key: AttemptKey,
+        context: &ImportContext<'_>,
         file: &AnswersFile,
         stays: &Stays,
     ) -> Result<HandedIn, ImportError> {
@@ -220,6 +225,10 @@ impl Importer {
             Ok(stay) => stay.epoch,
             Err(fault) => return refused(&fault),
         };
+        if context.is_code_replaced {
+            return refused(&NEW_CODE);
+        }
+        let key = context.key;
         let existing = self.attempts.table().slot(key);
         let was_handed_in = existing.read(|held| held.merged.submission().is_some());
         let request = SubmitRequest { id, digest, epoch };
@@ -267,6 +276,9 @@ const OTHER_ANSWERS: &str = "the candidate handed in other answers than this exa
 
 const GONE_ON: &str = "the candidate went on at another device since this file was made, and hands in there; the answers \
      are kept";
+
+const NEW_CODE: &str = "the candidate has got a new access code since this sign-in, and hands in with that code; the \
+     answers are kept";
 
 fn given(kept: &LocalResponse) -> AnswerRequest {
     AnswerRequest {

@@ -1,9 +1,10 @@
 // The page: opens what this device keeps, becomes the tab that writes, shows the sign-in form and then the candidate's visit
 // (lobby/visit.js), and has what all screens share: texts, time, the bar at the top.
 import { Appearance } from "./appearance.js";
+import { isEnded, noteSignIn, noteSignOut, watchSignIns } from "./device/last_sign_in.js";
 import { showOtherTab } from "./device/other_tab_screen.js";
 import { bring, loadParts } from "./device/page_files.js";
-import { hasLeft, isTaken, noteLeft, noteMoment, noteSignedIn } from "./device/signed_in.js";
+import { isTaken, noteMoment, noteSignedIn } from "./device/signed_in.js";
 import { Storage } from "./device/storage.js";
 import { askBeforeLeaving, becomeWriter, otherIsGone } from "./device/tab.js";
 import { Client } from "./district/client.js";
@@ -77,6 +78,7 @@ export class App {
     // A telephone may end a page that is not seen.
     document.addEventListener("visibilitychange", () => (document.hidden ? this.#stage.hide() : this.attempt?.nudge()));
     addEventListener("pagehide", () => this.#stage.hide());
+    watchSignIns(() => this.visit && isEnded(this.visit.session) && this.visit.signedOut());
     addEventListener("popstate", ({ state }) => state === "before-aside" && this.#stage.isAside && this.goBack());
     // Where nothing is kept, the exam is only in the page.
     askBeforeLeaving(() => this.storage.trouble !== null && this.attempt?.isFrozen === false);
@@ -119,7 +121,8 @@ export class App {
     const [kept, nodes = []] = await Promise.all(["session", "nodes"].map((name) => this.storage.setting(name)));
     // Where the node of this address is gone, the others that were told last sign in too.
     this.client.setNodes([location.origin, ...nodes]);
-    const session = kept && !hasLeft(kept.candidate.id) ? kept : null;
+    const session = kept && !isEnded(kept) ? kept : null;
+    if (kept && !session) this.storage.removeSettings(["session"]);
     noteSignedIn(session !== null);
     await (session ? this.#receive(session) : this.#signInAtRest());
     // Whoever signs in meanwhile does not wait for that.
@@ -166,12 +169,11 @@ export class App {
     const { token, candidate: who, nodes: [own, ...others], sittings } = told;
     // The node that answered is reached by the address at which it did.
     const nodes = [{ ...own, url: this.client.base }, ...others];
-    const session = { token, candidate: who, nodes, sittings, confirmed: false };
+    const session = { token, candidate: who, nodes, sittings, confirmed: false, signIn: await noteSignIn(candidate, code) };
     await this.storage.setSetting("session", session);
     // The number of the admit card that was scanned is not for who comes next.
     history.replaceState(null, "", location.pathname);
     noteSignedIn(true);
-    noteLeft(null);
     await this.#receive(session, told.look_again_ms);
   }
 
@@ -207,7 +209,8 @@ export class App {
    */
   signedOut(notice) {
     noteSignedIn(false);
-    if (this.visit) noteLeft(this.visit.session.candidate.id);
+    // If another person's sign-in ended this one, theirs goes on.
+    if (this.visit && !isEnded(this.visit.session)) noteSignOut();
     this.#endVisit();
     this.#signInScreen(notice);
     this.#parts.sendLeft(this);

@@ -101,9 +101,13 @@ export function focusHeading(parent) {
  *
  * Reading by lines leaves a caret in the page, which Chromium would move into the dialog before the focus. Orca follows a caret
  * silently, and does not name a dialog that it is in already.
+ *
+ * The page behind it becomes inert, and its live regions silent. So the dialog gets one of its own for `announce`.
  * @param {HTMLDialogElement} dialog
  */
 export function openAloud(dialog) {
+  dialog.querySelector(".announcer")?.remove();
+  dialog.append(h("p", { class: "announcer unseen", "aria-live": "polite" }));
   getSelection()?.removeAllRanges();
   dialog.showModal();
 }
@@ -138,8 +142,9 @@ export function painted() {
  * @param {string} [lang] where it is not the page's
  */
 export function announce(text, lang = document.documentElement.lang) {
-  const announcer = byId("announcer");
-  announcer.lang = lang;
-  // Only a text that differs is spoken: the same one gets a space that nobody hears.
-  announcer.textContent = text && announcer.textContent === text ? `${text}\u00a0` : text;
+  for (const announcer of document.querySelectorAll("#announcer, dialog[open] > .announcer")) {
+    announcer.setAttribute("lang", lang);
+    // Only a text that differs is spoken: the same one gets a space that nobody hears.
+    announcer.textContent = text && announcer.textContent === text ? `${text}\u00a0` : text;
+  }
 }

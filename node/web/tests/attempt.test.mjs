@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { afterEach, test } from "node:test";
 import { Attempt } from "../js/attempt/attempt.js";
 import { Connection } from "../js/district/connection.js";
-import { Problem, unreachable } from "../js/district/problems.js";
+import { Problem, isCodeReplaced, signInNotice, unreachable } from "../js/district/problems.js";
 import { DistrictClock } from "../js/district/timer.js";
 import { Disk } from "./district.mjs";
 
@@ -423,6 +423,23 @@ test("back at a node that lacks the present stay, what is given next still comes
   district.refuse = null;
   const again = await page(disk, district);
   assert.equal(again.record.epoch.number, 1);
+});
+
+test("a new access code ends the sign-in once all that waited is delivered, and takes back a hand-in that did not go out", async () => {
+  const [disk, district] = [new Disk(), new District()];
+  const attempt = await page(disk, district);
+  district.isAway = true;
+  // These take two requests.
+  for (let item = 1; item <= 120; item += 1) await attempt.respond(item, { choice: 2 }, false);
+  const handIn = assert.rejects(attempt.submit(), isCodeReplaced);
+  district.refuse = (path) => path !== "attempt/responses" && new Problem({ slug: "token-invalid", status: 401, body: { code_replaced: true } });
+  Object.assign(district, { isAway: false, more: { epoch_current: false } });
+  await until(() => attempt.isStopped, "signed out");
+  await handIn;
+  assert.deepEqual([district.held.size, signInNotice(attempt.problem)], [120, "codeReplaced"]);
+  Object.assign(district, { refuse: null, more: {} });
+  const again = await page(disk, district);
+  assert.deepEqual([again.isSealed, district.asked.findLast(({ path }) => path.endsWith("/start")).body.proof], [false, "t1"]);
 });
 
 test("a token of an attempt that has expired is renewed while the sign-in is good", async () => {

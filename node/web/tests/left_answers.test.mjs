@@ -93,6 +93,13 @@ test("a submission that was on its way is handed in", async () => {
   assert.equal(node.submitted.submission, "ab");
 });
 
+test("after a new access code the attempt stays, so that its candidate can go on here", async () => {
+  const { attempt, node } = await left();
+  assert.equal(await attempt.send(), true);
+  node.answer = () => Promise.reject(new Problem({ slug: "token-invalid", status: 401, body: { code_replaced: true } }));
+  assert.equal(await attempt.isDone(), false);
+});
+
 test("only who said that it is them sends for themselves", () => {
   const visit = { isConfirmed: true, session: { candidate: { id: 1 } } };
   const isLeft = (page, candidate) => areOthers(page)({ candidate });

@@ -128,16 +128,18 @@ test("a start that was left does nothing more", async () => {
   assert.deepEqual(told, ["busy"]);
 });
 
-test("times follow the zone that the node names, and are in UTC if the browser does not know it", () => {
+test("times follow the offsets that the node gives, whatever the browser knows of the zone", () => {
   const instant = Date.UTC(2027, 2, 28, 1, 30);
   process.env.TZ = "Europe/Paris";
-  noteZone(new Headers({ "Pariksha-Zone": "Europe/Berlin" }));
+  noteZone(new Headers({ "Pariksha-Zone": "Europe/Berlin", "Pariksha-Offsets": "0:3600,1806195600:7200" }));
   assert.deepEqual([hourOf(instant - 3_600_000), hourOf(instant)], ["01:30", "03:30"]);
-  noteZone(new Headers({ "Pariksha-Zone": "America/Los_Angeles" }));
+  noteZone(new Headers({ "Pariksha-Zone": "America/Los_Angeles", "Pariksha-Offsets": "0:-25200" }));
   assert.equal(hourOf(instant), "18:30 (America/Los Angeles)");
   assert.ok(isSameDay(instant, Date.UTC(2027, 2, 27, 16)));
-  noteZone(new Headers({ "Pariksha-Zone": "Europe/Atlantis" }));
-  assert.equal(hourOf(instant), "01:30 (UTC)");
+  for (const name of ["Europe/Atlantis", "Asia/Tokyo"]) {
+    noteZone(new Headers({ "Pariksha-Zone": name, "Pariksha-Offsets": "0:36000" }));
+    assert.equal(hourOf(instant), `11:30 (${name})`);
+  }
   noteZone(new Headers());
   assert.equal(hourOf(instant), "07:00 IST");
 });

@@ -106,3 +106,14 @@ fn indias_stamps_are_restated_and_other_text_stays() {
     );
     assert_eq!(Zone::INDIA.restate(text), text);
 }
+
+#[test]
+fn pages_are_told_each_offset_with_its_beginning() {
+    let now = utc("2027-01-01T00:00");
+    let [name, offsets] = zone("Europe/Berlin").page_headers(100, now).try_into().unwrap();
+    assert_eq!(name, (HEADER, "Europe/Berlin".into()));
+    let expected = "0:7200,1792890000:3600,1806195600:7200,1824944400:3600,1837645200:7200,1856394000:3600";
+    assert_eq!(offsets, (OFFSETS_HEADER, expected.into()));
+    assert_eq!(Zone::INDIA.offsets(now, now), "0:19800");
+    assert!(Zone::INDIA.page_headers(100, now).is_empty());
+}

@@ -6,6 +6,7 @@
 //! our own handle to sled's file. Concurrent flushes hang sled, so a mutex serialises commits.
 
 mod batch;
+mod checkpoint;
 mod deleted;
 pub(crate) mod opening;
 mod rows;
@@ -23,6 +24,7 @@ use std::{
 use bytes::Bytes;
 
 pub use batch::{BATCH_BYTES_MAX, Batch, KEY_BYTES_MAX, VALUE_BYTES_MAX};
+pub use checkpoint::Checkpoint;
 pub use rows::Rows;
 
 pub(crate) use self::opening::{LOCK_ATTEMPTS, LOCK_PAUSE};
@@ -60,6 +62,11 @@ impl Durable {
     /// recovery.
     pub fn open(dir: &Path, settings: &Settings) -> Result<Self, OpenError> {
         opening::open(dir, settings)
+    }
+
+    /// Returns whether `dir` has a store, without opening it.
+    pub fn exists(dir: &Path) -> bool {
+        dir.join(deleted::DATABASE_FILE).exists()
     }
 
     fn new(dir: PathBuf, tree: sled::Db, (file, settings): (File, Vec<u8>), sync: SyncMode) -> Self {

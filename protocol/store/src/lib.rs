@@ -9,6 +9,7 @@
 //!
 //! In addition, [`whole_file`] writes small files atomically, [`page_cache`] forces reads to come from the disk,
 //! [`disk`] monitors free space, and [`protected_files`] restores deleted files that a daemon needs in order to start.
+//! [`held_file`] writes back open files, and sets aside what would otherwise be destroyed.
 //!
 //! Damage is reported as a value, not a panic. A directory that cannot be trusted yields a [`Doubt`], and
 //! [`frames::quarantine`] moves it aside without deleting anything.
@@ -19,6 +20,7 @@ pub mod durable;
 mod error;
 pub mod exported;
 pub mod frames;
+pub mod held_file;
 pub mod memory;
 pub mod page_cache;
 pub mod protected_files;

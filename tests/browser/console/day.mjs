@@ -212,9 +212,23 @@ async function theClosing([first, second]) {
   await first.sees("10 answer sheets are signed");
 }
 
-async function theMarking(markers) {
+async function anOfficerOverrulesBothMarkers([first, second]) {
+  await first.go("Exams", TITLE, /^Marking$/u, "Moderate 1");
+  await first.page.locator("[name=marks]:focus").fill("3");
+  await first.page.keyboard.press("Enter");
+  await second.sees("under the name", "#notes");
+  await second.follow("Decide…");
+  for (const text of ["Essay 9", "4/10, 10/10", "3/10"]) await second.sees(text);
+  await second.look("request-mark");
+  await second.page.locator("summary", { hasText: "Reject" }).click();
+  await second.page.locator("[name=reason]").fill("Too strict");
+  await second.follow("Reject the request");
+}
+
+async function theMarking(markers, officers) {
   const marks = [() => 4, (n) => (n === 9 ? 10 : 4), () => 7];
   for (const [index, marker] of markers.entries()) {
+    if (index === 2) await anOfficerOverrulesBothMarkers(officers);
     await marker.go("Exams", TITLE, /^Marking$/u);
     if (index === 2) await marker.look("marking");
     await marker.follow(index < 2 ? "Mark answers" : "Moderate 1");
@@ -224,7 +238,6 @@ async function theMarking(markers) {
       await marker.page.locator("[name=marks]:focus").fill(String(mark));
       await Promise.all([marker.page.waitForEvent("load"), marker.page.keyboard.press("Enter")]);
     };
-    // A moderator's mark outside both markers' would need an officer's approval.
     await give("५");
     await marker.follow(index === 0 ? "Your marks" : "Change the last mark");
     if (index === 0) await marker.look("marked").then(() => marker.follow("Essay"));
@@ -336,7 +349,7 @@ test("the board runs an exam from the applicants to the results", () => withDevi
   await theyStartLate(officers, rows.filter(({ district }) => DARK.includes(district)));
   await oneCandidate(officers[0]);
   await theClosing(officers);
-  await theMarking(markers);
+  await theMarking(markers, officers);
   await theResults(officers);
   await theResit(officers, codes);
   await signingOutForgetsDecisions(officers[0]);

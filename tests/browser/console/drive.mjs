@@ -8,8 +8,8 @@ const BACKED_UP = /Backed up \d+ seconds? ago/u;
 
 async function choose(teacher) {
   await teacher.page.goto("/today");
-  await teacher.sees("No automatic backup is set up");
-  await teacher.follow("Set one up");
+  await teacher.sees("the backup goes to the same disk");
+  await teacher.follow("Choose a drive");
   await teacher.look("backup-drives");
   await teacher.follow("Back up to this drive");
   await teacher.sees(BACKED_UP);

@@ -67,5 +67,12 @@ export async function twoLecturers(device) {
   await officer.fill({ "New owner": LECTURERS[0].name });
   await officer.look("test-of-officer");
   await officer.follow("Confirm");
-  await held[0].lecturer.go("Tests", "Botany");
+  const { lecturer } = held[0];
+  await lecturer.go("Tests", "Botany");
+  // The former owner has printed the slips, so the new one is offered other codes.
+  await lecturer.sees("may have its slips");
+  await lecturer.look("test-with-exposed-slips");
+  await lecturer.follow("Give everybody a new code");
+  await lecturer.sees("1 slip has a new access code");
+  assert.ok(!(await lecturer.page.locator(".slip").innerText()).includes(held[1].slip.code));
 }

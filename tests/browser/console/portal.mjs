@@ -295,6 +295,12 @@ async function aCorrectionThatWaits(officers) {
   await first.press("Show what would change");
   await first.follow("Ask a second officer");
   await second.approve("tet");
+  await second.go("Today");
+  await second.sees("result of tet has changed since it was published", ".problems");
+  await second.look("today-revision");
+  await second.page.goto("/exams/tet");
+  await second.look("exam-revision");
+  await second.sees("Publish a revised result");
   await publish(officers, "Revised result");
   await first.sees("still passes the check", "#unscheduled .bad");
   await second.look("publications-on-portal");

@@ -170,6 +170,41 @@ const seesMarks = ({ page }, slip) => telling(page, async () => {
   await page.locator("#bar", { hasText: "Modern" }).waitFor();
 });
 
+/** Nobody signs out, and nobody finds the session of the student before: neither in the same tab nor in another. */
+const sharesTheBrowser = (lab, [asha, ravi]) => telling(lab.page, async () => {
+  const { page } = lab;
+  const marks = `https://${ADDRESS}/marks/`;
+  const asksForSlip = (tab) => tab.getByText("Sign in with your slip").waitFor();
+  const readsMarks = async (tab, slip) => {
+    await asksForSlip(tab);
+    await tab.locator("#candidate").fill(String(slip.candidate));
+    await tab.locator("#code").fill(slip.code);
+    await tab.keyboard.press("Enter");
+    await tab.locator(".total").waitFor();
+  };
+  const seeMarks = () => page.getByRole("button", { name: "See your marks" }).click();
+  await seeMarks();
+  await readsMarks(page, ravi);
+  await page.goto(`https://${ADDRESS}/`);
+  await lab.followedBy(asha).until("lobby");
+  await seeMarks();
+  await readsMarks(page, asha);
+  await page.goto(`https://${ADDRESS}/`);
+  await seeMarks();
+  await asksForSlip(page);
+
+  const other = await page.context().newPage();
+  await other.goto(marks);
+  await readsMarks(other, ravi);
+  await page.goto(`https://${ADDRESS}/`);
+  await lab.followedBy(asha).until("lobby");
+  await readsMarks(other, ravi);
+  await page.getByText("Please sign in again").waitFor();
+  await other.reload();
+  await other.locator(".total").waitFor();
+  await other.close();
+});
+
 async function correctsBothKeys(teacher, lab, [, ravi]) {
   await correctsKey(teacher, { "A second answer": true, "Question number": 2, "Right answer": "WHERE" });
   await eventually(async () => assert.equal((await (await ask(lab, "api/v1/me", ravi)).json())[0].result.marks.counted.total, "2"));
@@ -249,6 +284,7 @@ export async function wholeTerm(device) {
   await holdsMakeUp(teacher, lab, slips);
   const key = await showsMarks(teacher, lab, slips);
   await seesMarks(lab, slips[1]);
+  await sharesTheBrowser(lab, slips);
   await correctsBothKeys(teacher, lab, slips);
   await prints(teacher);
   await holdsSecondTest(teacher, lab, slips, key);

@@ -41,7 +41,8 @@ for (const person of PEOPLE.slice(0, 2)) {
     await phone.taps("sign-out");
     await phone.shows("home.lead");
     assert.equal(await phone.page.evaluate(() => sessionStorage.length), 0);
-    assert.deepEqual(await phone.page.evaluate(() => Object.values(localStorage)), [medium]);
+    const { "pariksha-last-sign-in": last, ...others } = await phone.page.evaluate(() => ({ ...localStorage }));
+    assert.deepEqual([JSON.parse(last).person, Object.values(others)], [null, [medium]]);
   }));
 
   inStep("interim", `in ${medium} she is upheld, and qualifies by it`, () => onPhone(medium, async (phone) => {

@@ -50,6 +50,58 @@ fn moved(cluster: &Cluster) -> Result<usize> {
         .count())
 }
 
+/// Waits until the backup on the coordinator's own disk has all that the coordinator has now, and no problem.
+async fn until_current_on_own_disk(cluster: &Cluster) -> Result<()> {
+    let now = jiff::Timestamp::now().as_millisecond();
+    // The backup writes at once after any command of staff, even a refused one.
+    cluster.ctl_output(&["district", "add", "pune"]).await?;
+    until("the backup on the own disk is current", async || {
+        let status = ctl(cluster, "status").await?["own_disk_backup"].take();
+        ensure!(
+            status["problem"].is_null() && status["current_at"].as_i64() > Some(now),
+            "{status}"
+        );
+        Ok(())
+    })
+    .await
+}
+
+async fn until_own_disk_has_no_backup(cluster: &Cluster) -> Result<()> {
+    let root = cluster.path(COORDINATOR).join("backup/pariksha-backup");
+    until("the backup on the own disk is deleted", async || {
+        ensure!(fs::read_dir(&root)?.next().is_none());
+        Ok(())
+    })
+    .await
+}
+
+/// Kills the coordinator, and deletes the backup on its own disk, from which it would repair its archive.
+async fn kill_without_backup(cluster: &Cluster) -> Result<()> {
+    cluster.kill(COORDINATOR).await?;
+    // The backup may not have made its folder yet.
+    let folder = cluster.path(COORDINATOR).join("backup");
+    fs::create_dir_all(&folder)?;
+    Ok(fs::remove_dir_all(folder)?)
+}
+
+async fn the_backup_on_the_own_disk_leaves_its_room_to_the_answers(
+    cluster: &Cluster,
+    own: &Drive,
+) -> Result<()> {
+    until_current_on_own_disk(cluster).await?;
+    own.disk.leave_free(1000 << 20);
+    backup::until_alarm(cluster, "too little room for it").await?;
+    until_own_disk_has_no_backup(cluster).await?;
+    own.disk.leave_free(8 << 30);
+    until_current_on_own_disk(cluster).await?;
+    let said = backup::described(cluster, &cluster.path(COORDINATOR).join("backup")).await?;
+    ensure!(
+        said.contains("It is whole") && !said.contains("WARNING"),
+        "{said}"
+    );
+    Ok(())
+}
+
 /// Names the drive while the coordinator's own disk has no room for a trial restore, and then makes room.
 async fn the_status_says_how_the_backup_is_checked(
     cluster: &Cluster,
@@ -136,7 +188,7 @@ async fn lose_files(cluster: &Cluster, drive: &Drive, memories: &Memories) -> Re
     ))
     .await?;
     drive.disk.pull(Keep::Nothing, &mut rand::rng());
-    cluster.kill(COORDINATOR).await?;
+    kill_without_backup(cluster).await?;
     for (count, file) in files(&cluster.path(COORDINATOR)).into_iter().enumerate() {
         if count == 1 {
             fs::write(file, "damaged")?;
@@ -237,6 +289,7 @@ async fn the_archive_outlives_power_cuts_and_lost_files() -> Result<()> {
         .prepare(|all| Ok(std::os::unix::fs::symlink(&data, all.join(COORDINATOR))?))
         .start()
         .await?;
+    the_backup_on_the_own_disk_leaves_its_room_to_the_answers(&cluster, &own).await?;
     the_status_says_how_the_backup_is_checked(&cluster, &own, &drive).await?;
     let (exam, sign_ins) = (Arc::new(Exam::made(12)), crowd::enrol(&cluster, 8).await?);
     let sitting = crowd::open_sitting(&cluster, &exam, "60m").await?;
@@ -272,7 +325,7 @@ async fn the_nodes_export_repairs(cluster: &Cluster, drive: &Drive) -> Result<()
     let data = cluster.path(COORDINATOR);
     backup::coordinator(&format!("backup --stop --data {}", data.display())).await?;
     drive.disk.pull(Keep::Nothing, &mut rand::rng());
-    cluster.kill(COORDINATOR).await?;
+    kill_without_backup(cluster).await?;
     files(&data).into_iter().try_for_each(fs::remove_file)?;
     let mut recovering = Command::new(&cluster.program);
     recovering.args(["as-coordinator", "recover", "--yes", "--data"]);
@@ -324,9 +377,8 @@ async fn import(cluster: &Cluster, name: &str) -> Result<(String, String)> {
     ))
 }
 
-/// Stops the coordinator, and deletes its archive and Raft's log, which might still have the frames.
-async fn lose_open_exam(cluster: &Cluster) -> Result<()> {
-    cluster.kill(COORDINATOR).await?;
+/// Deletes the stopped coordinator's archive, and Raft's log, which might still have the frames.
+fn lose_open_exam(cluster: &Cluster) -> Result<()> {
     for folder in ["archive", "raft"] {
         fs::remove_dir_all(cluster.path(COORDINATOR).join(folder))?;
     }
@@ -345,14 +397,23 @@ async fn an_open_exams_lost_journal_comes_back_from_the_backup_or_the_node() -> 
     tests::oracle::all_is_delivered(cluster).await?;
     backup::until_current(cluster).await?;
 
-    lose_open_exam(cluster).await?;
-    cluster.start_again(COORDINATOR).await?;
-    cluster.takes_commands().await?;
-    backup::until_alarm(cluster, "has repaired").await?;
-    receipts_hold(cluster, &memories).await?;
+    let is_repaired = async || {
+        lose_open_exam(cluster)?;
+        cluster.start_again(COORDINATOR).await?;
+        cluster.takes_commands().await?;
+        backup::until_alarm(cluster, "has repaired").await?;
+        receipts_hold(cluster, &memories).await
+    };
+    kill_without_backup(cluster).await?;
+    is_repaired().await?;
 
     backup::coordinator(&format!("backup --stop --data {}", data.display())).await?;
-    lose_open_exam(cluster).await?;
+    until_current_on_own_disk(cluster).await?;
+    cluster.kill(COORDINATOR).await?;
+    is_repaired().await?;
+
+    kill_without_backup(cluster).await?;
+    lose_open_exam(cluster)?;
     // It ends at once, which may or may not count as a failed start.
     let _ = cluster.start_again(COORDINATOR).await;
     until("the start is refused", async || {

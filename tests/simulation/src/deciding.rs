@@ -52,6 +52,7 @@ impl Live {
                     elsewhere: *elsewhere,
                     release: ReleaseState::Released,
                     stay: *stay,
+                    has_new_code: false,
                 };
                 let mut events = decide_start(held, start, now).map_err(|refusal| ReplyKind::NotStarted {
                     is_elsewhere: refusal == StartRefusal::OpenElsewhere,

@@ -138,6 +138,7 @@ impl Board {
             contact: exams::board::Contact::default(),
             notices: Vec::new(),
             exam_servers: [].into(),
+            hides_objections_url: false,
             objections_url: Some(url.into()),
             takes_sheet_objections: true,
             zones: Vec::new(),

@@ -5,7 +5,7 @@
 //! |---|---|
 //! | `drive or folder is missing`, `too full` | `faults::disk::backup`; an emptied drive: [`drives`]; 512 MiB for evidence: [`super`] |
 //! | `the drive fails`, `Read-only file system`, `must be able to write`, `found damaged` | [`drives`] |
-//! | `None was made`, `this backup was stopped` | [`drives`] |
+//! | `no backup file was made`, `this backup was stopped` | [`drives`] |
 //! | `a minute behind`, `although it was written again`, `history.json cannot be read` | [`drives`], in the long form |
 //! | `files were deleted or damaged` | [`super::mishaps`] |
 //! | `newer than this machine's data`, `no second copy`, `no such folder`, `key is on the same drive` | [`super`] |

@@ -26,6 +26,18 @@ async fn browser_finds_the_exam_from_one_address_and_keeps_it_at_another() -> Re
     for node in &nodes {
         make_public(&cluster, node).await?;
     }
+    let urls: Vec<_> = nodes
+        .iter()
+        .map(|node| format!("https://{}", host_of(node)))
+        .collect();
+    ensure!(
+        portal.board().await?.exam_servers.is_empty(),
+        "nobody has approved a link"
+    );
+    until("the main server knows every address", async || {
+        ops(&cluster, &format!("portal links --approve {}", urls.join(" "))).await
+    })
+    .await?;
     until("the portal lists every exam server", async || {
         let listed = portal.board().await?.exam_servers;
         ensure!(listed.values().flatten().count() == nodes.len(), "{listed:?}");

@@ -242,6 +242,7 @@ async fn a_stolen_disk_opens_nothing_elsewhere(scene: &Scene, north: &School, so
             expires: Instant(i64::MAX / 2),
             attempt: None,
             stays: Stays::default(),
+            code: catalogue.code(scene.seated_at(place)[0].candidate),
         };
         let forged = scene
             .http

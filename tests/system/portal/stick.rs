@@ -57,8 +57,9 @@ pub(super) async fn only_whole_and_newer_files_count(
             import(cluster, offline, "damaged-stick").await,
             "tet.2.portal: refused",
         )?;
-        let exam = offline.visitor(&sample.sign_ins[1]).exam("tet").await?;
-        ensure!(exam.publication.number == 1 && exam.result.is_none(), "{exam:?}");
+        // The schedule has arrived, so the portal knows that the provisional key is outdated.
+        let exam = offline.visitor(&sample.sign_ins[1]).exam("tet").await;
+        refused(exam, &Refusal::Storage)?;
     }
 
     offline

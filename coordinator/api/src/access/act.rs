@@ -61,6 +61,8 @@ pub enum ActKind {
     Test,
     /// Changes the installation's time zone.
     Zone,
+    /// Lets the portals link to addresses.
+    Links,
     /// The centre is older and sends no kind, or is newer and sends a kind that this client does not know.
     #[default]
     #[serde(other)]

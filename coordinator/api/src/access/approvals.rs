@@ -134,9 +134,9 @@ pub struct PendingRequest {
     /// For a publication, what it declares and how that differs from the previous publication.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub publication: Option<Box<PublicationPreview>>,
-    /// For marks entered under another person's name, each script with its current mark and the new mark.
+    /// For marks entered under another person's name, or by a moderator, each script with its answer and its marks.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub marks: Vec<crate::ChangedMark>,
+    pub marks: Vec<crate::RequestedMark>,
     /// Whether an officer with an authenticator app needs a fresh code to approve it, through `ConfirmRequest`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub needs_code: bool,

@@ -58,6 +58,7 @@ pub const OPERATIONS: &[&str] = &[
     slips::ListSlips::SPEC.name,
     slips::RegisterAgain::SPEC.name,
     slips::RenewSlip::SPEC.name,
+    slips::RenewSlips::SPEC.name,
     crate::prepare::registrations::CorrectRegistration::SPEC.name,
     // The day of the test.
     crate::exam_day::halls::MakeTestSheets::SPEC.name,
@@ -165,6 +166,7 @@ pub struct TestList {
 /// A test. For roles other than officer and auditor, `owner`, `colleagues`, `options` and `registered` are empty.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
+#[expect(clippy::struct_excessive_bools, reason = "independent facts about one test")]
 pub struct TestRow {
     /// The exam's short name, which commands and paths use.
     pub name: String,
@@ -194,6 +196,9 @@ pub struct TestRow {
     /// Whether it would close by itself, but waits for its examiner after an outage or a restore.
     #[serde(default)]
     pub waits_for_examiner: bool,
+    /// Whether somebody who does not run it, such as a former colleague, could have printed slips that still work.
+    #[serde(default)]
+    pub has_exposed_slips: bool,
 }
 
 /// A test, in the forms of the ordinary lists.

@@ -141,6 +141,14 @@ pub enum AlarmKind {
         /// The problems in English, each with its remedy.
         problems: Vec<String>,
     },
+    /// An exam's result has changed since it was declared. The declared marks and certificates stay valid until a
+    /// revised result is published.
+    ResultOutdated {
+        /// The exam's name.
+        exam: String,
+        /// The number of its latest final or revised result.
+        publication: u32,
+    },
     /// The portals show a result that officers have since corrected. Certificates that the correction cancels still
     /// appear valid there.
     CorrectionNotScheduled {
@@ -431,6 +439,7 @@ impl AlarmKind {
             | Self::Irregularity { .. }
             | Self::NearLimit { .. }
             | Self::PortalTrouble { .. }
+            | Self::ResultOutdated { .. }
             | Self::CorrectionNotScheduled { .. }
             | Self::WildcardAddress { .. }
             | Self::OpenFiles { .. }

@@ -12,9 +12,12 @@ pub struct Status {
     pub leader: Option<u64>,
     /// All coordinators that were not removed.
     pub coordinators: Vec<CoordinatorRow>,
-    /// The continuous backups of the coordinators that have one, by their ids.
+    /// The continuous backups of the coordinators that have a folder on another disk, by their ids.
     #[serde(default, skip_serializing_if = "std::collections::BTreeMap::is_empty")]
     pub continuous_backups: std::collections::BTreeMap<u64, crate::machines::backups::BackupStatus>,
+    /// The backup that the coordinator that answers keeps on its own disk. Absent once a folder is configured there.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub own_disk_backup: Option<crate::machines::backups::BackupStatus>,
     /// All districts, also those without a node.
     pub districts: Vec<DistrictStatus>,
     /// The counts by sitting and district, for the sittings that take place and have not closed, closed less than 12

@@ -25,7 +25,7 @@ operations! {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct BackupFolder {
-    /// An absolute path on the coordinator's machine. Null stops the backup, and deletes nothing.
+    /// An absolute path on the coordinator's machine. Null moves the backup to that machine's own disk, and deletes nothing.
     pub folder: Option<String>,
 }
 
@@ -67,7 +67,7 @@ pub struct BackupStatus {
 pub enum BackupCheck {
     /// It was restored into a temporary folder, and compared with the coordinator's data.
     TrialRestore,
-    /// It was only read and authenticated, because the coordinator's disk has no room for a trial restore.
+    /// It was only read and authenticated, because the coordinator could not finish a trial restore, as for lack of room or memory.
     Reading,
 }
 

@@ -162,6 +162,9 @@ pub struct ExamRow {
     /// The furthest stage that the exam's publications have reached. Null before its first publication.
     #[serde(default)]
     pub published: Option<Stage>,
+    /// Whether its result has changed since its latest final or revised result, so that a revised result is due.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub needs_revision: bool,
     /// The stages that its next publication can have. Empty until it is closed.
     #[serde(default)]
     pub next_stages: Vec<Stage>,

@@ -21,8 +21,8 @@ operations! {
     Get "/api/v1/exams/{exam}/slips", Manage [Shows("slips with access codes")],
     ListSlips { exam: String } => Vec<Slip>;
 
-    /// Registers the candidates of an earlier exam that used sign-in slips. They keep their number, their access code
-    /// and their extra time.
+    /// Registers the candidates of an earlier exam that used sign-in slips. They keep their extra time. They also keep
+    /// their number and access code, unless that number belongs to another owner's tests.
     Post "/api/v1/exams/{exam}/people", Manage [Quotes],
     RegisterAgain { exam: String } with EarlierPeople => ();
 
@@ -30,6 +30,11 @@ operations! {
     /// anybody else, it changes nothing and returns null.
     Post "/api/v1/candidates/{candidate}/slip", Manage,
     RenewSlip { candidate: CandidateId } => Option<Secret>;
+
+    /// Gives everybody in a test a new access code, for all their tests, and returns their candidate numbers. It leaves
+    /// out those whose numbers belong to another owner's tests.
+    Post "/api/v1/exams/{exam}/new-codes", Manage,
+    RenewSlips { exam: String } => Vec<CandidateId>;
 }
 
 /// What one candidate needs to sign in.
@@ -42,7 +47,8 @@ pub struct Slip {
     pub name: String,
     /// The roll number from the list; may be empty.
     pub roll: String,
-    /// The access code. Null if it was replaced with a code that the centre cannot show.
+    /// The access code. Null if it was replaced with a code that the centre cannot show, or by another owner of tests
+    /// to whom the number belongs.
     pub access_code: Option<Secret>,
     /// What the candidate types into the browser now. Empty while no node serves them.
     pub address: String,

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use exams::Stage;
 use serde::{Deserialize, Serialize};
 
-use crate::{Download, operation::operations};
+use crate::{Decided, Download, operation::operations};
 
 operations! {
     /// Lists the portals, and queries each for its files. That takes up to 3 seconds if one does not answer.
@@ -24,6 +24,14 @@ operations! {
     /// Stops sending to a portal, and collecting from it. It goes on showing what it has until somebody turns it off.
     Post "/api/v1/portals/remove", Recover,
     RemovePortal {} with PortalAddress => ();
+
+    /// Lists the addresses to which candidates are sent once officers have approved them.
+    Get "/api/v1/portal-links", Monitor,
+    ListPortalLinks {} => Vec<PortalLink>;
+
+    /// Approves links to addresses of that list. An approval ends when its address leaves the list.
+    Post "/api/v1/portal-links/approve", Officers,
+    ApprovePortalLinks {} with LinkAddresses => Decided;
 
     /// Lists the files that every portal should have, in the order in which it should get them.
     Get "/api/v1/portal-files", Records,
@@ -84,6 +92,27 @@ pub struct NewPortal {
 pub struct PortalAddress {
     /// The portal's address, as it was given for its invitation.
     pub url: String,
+}
+
+/// An address at which candidates would type their access codes.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct PortalLink {
+    /// The address, as an engineer has stated it.
+    pub url: String,
+    /// The district whose exam server has the address. Null for the portal that takes the objections.
+    pub district: Option<String>,
+    /// Whether officers have approved it. Until then nothing links to it.
+    pub is_approved: bool,
+}
+
+/// Names the links to approve.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub struct LinkAddresses {
+    /// Up to 200 addresses, as the list of links has them.
+    pub urls: Vec<String>,
 }
 
 /// What `pariksha-portal setup` asks for.

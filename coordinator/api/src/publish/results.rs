@@ -119,8 +119,8 @@ operations! {
 pub struct ResultProgress {
     /// What the board should do next.
     pub step: ResultStep,
-    /// How many candidates have answers that wait for a marker or a decision. It is 0 if a final or revised result was
-    /// published since the answer sheets last changed.
+    /// How many candidates have answers that wait for a marker or a decision. It is 0 while a final or revised result
+    /// declares the present result.
     pub unmarked: u64,
     /// Why the final result cannot be published, in English. Each says what to do.
     #[serde(default)]
@@ -157,6 +157,8 @@ pub enum ResultStep {
     Close,
     /// The final result can be published.
     Publish,
+    /// The result has changed since the latest final or revised result, and a revised result can be published.
+    Revise,
     /// The newest publication, or the newest final or revised result, is not yet scheduled to go live on the portals.
     Schedule,
     /// Objections to the newest publication have no answer.

@@ -1,8 +1,8 @@
 //! Checks the backup with a trial restore into a folder within the data directory. The restored data is not encrypted,
-//! so it must not be written to the backup's drive. If the coordinator's disk has no room for it, the backup is only
-//! read and authenticated.
+//! so it must not be written to the backup's drive. A trial that this machine cannot finish, as for lack of room or
+//! memory, says nothing about the drive. The backup is then only read and authenticated, and that decides.
 //!
-//! The check runs in a child process, because a second state would share sled's global lock and the memory with the
+//! The trial runs in a child process, because a second state would share sled's global lock and the memory with the
 //! live one. The child reads one line of JSON from stdin, writes its verdict to stdout, and stops when stdin is closed.
 
 use std::{
@@ -14,13 +14,16 @@ use std::{
     thread,
 };
 
-use anyhow::{Context, Result, anyhow, bail, ensure};
+use anyhow::{Context, Result, bail, ensure};
 use daemon::CancellationToken;
 use ops_api::machines::backups::BackupCheck;
 use serde::{Deserialize, Serialize};
 use upkeep::drives;
 
-use super::{full::Full, series::Series};
+use super::{
+    full::Full,
+    series::{ChangeReader, Series},
+};
 use crate::{
     keys::cluster_key::ClusterKey,
     raft::{self, RaftSettings},
@@ -56,7 +59,17 @@ pub(super) struct Check {
     pub(super) written: u64,
 }
 
-/// The child's side of [`Check::run_in_child`].
+/// The outcome of a trial restore.
+#[derive(Debug, Serialize, Deserialize)]
+enum Verdict {
+    Passed,
+    /// The backup does not restore, for this reason.
+    Failed(String),
+    /// The trial did not come to an end, for this reason.
+    Inconclusive(String),
+}
+
+/// The child's side of [`Check::run`].
 pub fn check_for_parent() -> Result<()> {
     let mut line = String::new();
     io::stdin().read_line(&mut line)?;
@@ -74,20 +87,58 @@ pub fn check_for_parent() -> Result<()> {
             let _ = io::stdin().read_to_end(&mut Vec::new());
             parent_is_gone.cancel();
         })?;
-    let verdict = check
-        .run(&key, &stop)
-        .map_err(|error| format!("{:.VERDICT_CHARS_MAX$}", format!("{error:#}")));
-    Ok(serde_json::to_writer(io::stdout(), &verdict)?)
+    Ok(serde_json::to_writer(io::stdout(), &check.trial(&key, &stop))?)
 }
 
 impl Check {
-    /// Like [`Self::run`], in a child process.
-    pub(super) fn run_in_child(
+    /// Checks the backup, and returns how it was checked. An error is a fault of the backup or its drive, unless `stop`
+    /// is cancelled. Without a `checker`, the trial runs in this process.
+    pub(super) fn run(
+        &self,
+        checker: Option<&Checker>,
+        key: &ClusterKey,
+        stop: &CancellationToken,
+    ) -> Result<BackupCheck> {
+        let verdict = match checker {
+            Some(checker) => self
+                .trial_in_child(checker, key, stop)
+                .unwrap_or_else(|error| Verdict::Inconclusive(format!("{error:#}"))),
+            None => self.trial(key, stop),
+        };
+        ensure!(!stop.is_cancelled(), "its check was stopped");
+        match verdict {
+            Verdict::Passed => Ok(BackupCheck::TrialRestore),
+            Verdict::Failed(why) => bail!(why),
+            Verdict::Inconclusive(why) => {
+                tracing::warn!(
+                    why,
+                    "the backup cannot be restored as a check, so it is only read"
+                );
+                self.read(key, stop)
+            }
+        }
+    }
+
+    /// Checks the backup by reading and authenticating every byte.
+    pub(super) fn read(&self, key: &ClusterKey, stop: &CancellationToken) -> Result<BackupCheck> {
+        let (full, series) = self.files()?;
+        raft::check_whole(full.pieces(key)?.take_while(|_| !stop.is_cancelled()))?;
+        let mut reader = series.changes_after(&full, key);
+        reader
+            .by_ref()
+            .take_while(|_| !stop.is_cancelled())
+            .for_each(drop);
+        self.check_reached(reader)?;
+        Ok(BackupCheck::Reading)
+    }
+
+    /// Fails if the child gives no verdict, as when the kernel has killed it.
+    fn trial_in_child(
         &self,
         checker: &Checker,
         key: &ClusterKey,
         stop: &CancellationToken,
-    ) -> Result<BackupCheck> {
+    ) -> Result<Verdict> {
         let mut command = Command::new(&checker.program);
         command
             .args(&checker.arguments)
@@ -97,7 +148,7 @@ impl Check {
         command
             .env_clear()
             .envs(std::env::vars_os().filter(|(name, _)| name.as_encoded_bytes().starts_with(b"LD_")));
-        let mut child = command.spawn().context("its check cannot be started")?;
+        let mut child = command.spawn().context("the trial cannot be started")?;
         let verdict = self.talk_to(&mut child, key, stop);
         // This fails only if the child has ended.
         let _ = child.kill();
@@ -106,70 +157,83 @@ impl Check {
         verdict
     }
 
-    fn talk_to(&self, child: &mut Child, key: &ClusterKey, stop: &CancellationToken) -> Result<BackupCheck> {
+    fn talk_to(&self, child: &mut Child, key: &ClusterKey, stop: &CancellationToken) -> Result<Verdict> {
         let (mut input, output) = child
             .stdin
             .take()
             .zip(child.stdout.take())
-            .context("its check has no pipes")?;
+            .context("the trial has no pipes")?;
         writeln!(input, "{}", serde_json::to_string(&(self, key.to_file()))?)?;
         let status = loop {
-            ensure!(!stop.is_cancelled(), "its check was stopped");
+            ensure!(!stop.is_cancelled(), "the trial was stopped");
             match child.try_wait()? {
                 Some(status) => break status,
                 None => thread::sleep(POLL),
             }
         };
-        let verdict: Result<BackupCheck, String> =
-            serde_json::from_reader(output).with_context(|| format!("its check has ended with {status}"))?;
-        verdict.map_err(|why| anyhow!(why))
+        serde_json::from_reader(output).with_context(|| format!("the trial has ended with {status}"))
     }
 
-    /// Checks the backup, and returns how it was checked.
-    pub(super) fn run(&self, key: &ClusterKey, stop: &CancellationToken) -> Result<BackupCheck> {
-        let full = &Full::parse(self.full.clone()).context("it is no full backup")?;
-        let series = Series::list(self.full.parent().unwrap_or(&self.full))?;
+    fn trial(&self, key: &ClusterKey, stop: &CancellationToken) -> Verdict {
+        let verdict = self.restore(key, stop).map_or_else(
+            |error| {
+                let why = format!("{:.VERDICT_CHARS_MAX$}", format!("{error:#}"));
+                // An I/O error may be this machine's or the drive's, and reading the backup tells which. The stores
+                // report a full disk in their own types, so the disk is measured too.
+                let is_io = error.chain().any(<dyn std::error::Error>::is::<io::Error>);
+                if is_io || !drives::free_bytes(&self.data).is_ok_and(|free| free >= RESERVE_BYTES) {
+                    Verdict::Inconclusive(why)
+                } else {
+                    Verdict::Failed(why)
+                }
+            },
+            |()| Verdict::Passed,
+        );
+        remove_trial(&self.data);
+        verdict
+    }
+
+    fn restore(&self, key: &ClusterKey, stop: &CancellationToken) -> Result<()> {
+        let (full, series) = self.files()?;
+        let needed = (full.bytes()? + series.bytes_after(&full)?) * FREE_PER_BYTE + RESERVE_BYTES;
+        if drives::free_bytes(&self.data)? < needed {
+            let why = format!("it needs {} MiB free on this machine's disk", needed >> 20);
+            bail!(io::Error::new(io::ErrorKind::StorageFull, why));
+        }
         let pieces = full.pieces(key)?.take_while(|_| !stop.is_cancelled());
-        let mut reader = series.changes_after(full, key);
+        let mut reader = series.changes_after(&full, key);
         let changes = reader.by_ref().take_while(|_| !stop.is_cancelled());
-        let needed = (full.bytes()? + series.bytes_after(full)?) * FREE_PER_BYTE + RESERVE_BYTES;
-        let done = if drives::free_bytes(&self.data)? >= needed {
-            let (trial, settings) = (
-                self.data.join(TRIAL),
-                RaftSettings {
-                    rest_after_ms: EVICT_AFTER_MS,
-                    ..RaftSettings::default()
-                },
-            );
-            fs::create_dir_all(&trial)?;
-            let restored = raft::take_back_with_changes(&trial, &settings, pieces, changes);
-            remove_trial(&self.data);
-            let raft::Restored {
-                warnings, incomplete, ..
-            } = restored?;
-            if let Some(warning) = warnings
-                .into_iter()
-                .find(|warning| Some(warning) != incomplete.as_ref())
-            {
-                bail!(warning);
-            }
-            BackupCheck::TrialRestore
-        } else {
-            tracing::warn!(
-                needed,
-                "this disk has no room to restore the backup as a check, so it is only read"
-            );
-            raft::check_whole(pieces)?;
-            changes.for_each(drop);
-            BackupCheck::Reading
+        let settings = RaftSettings {
+            rest_after_ms: EVICT_AFTER_MS,
+            ..RaftSettings::default()
         };
+        let trial = self.data.join(TRIAL);
+        fs::create_dir_all(&trial)?;
+        let raft::Restored {
+            warnings, incomplete, ..
+        } = raft::take_back_with_changes(&trial, &settings, pieces, changes)?;
+        if let Some(warning) = warnings
+            .into_iter()
+            .find(|warning| Some(warning) != incomplete.as_ref())
+        {
+            bail!(warning);
+        }
+        self.check_reached(reader)
+    }
+
+    fn files(&self) -> Result<(Full, Series)> {
+        let full = Full::parse(self.full.clone()).context("it is no full backup")?;
+        Ok((full, Series::list(self.full.parent().unwrap_or(&self.full))?))
+    }
+
+    fn check_reached(&self, reader: ChangeReader<'_>) -> Result<()> {
         ensure!(
             reader.reached >= self.written,
             reader
                 .damage
                 .unwrap_or_else(|| "its newest changes are damaged".into())
         );
-        Ok(done)
+        Ok(())
     }
 }
 

@@ -57,7 +57,7 @@ pub(super) fn run(backup: &ContinuousBackup) {
     check::remove_trial(&backup.data);
     while !backup.stop.is_cancelled() {
         thread::sleep(TICK);
-        let Some(target) = backup.target() else { continue };
+        let target = backup.target();
         let (connection, needs_room, series) = {
             let mut progress = target.progress();
             (
@@ -66,7 +66,9 @@ pub(super) fn run(backup: &ContinuousBackup) {
                 progress.record.series_path(),
             )
         };
-        if needs_room {
+        if target.is_on_own_disk {
+            backup.give_way(&target);
+        } else if needs_room {
             // The error can be ignored: the writer's alarm remains if no room was freed.
             let _ = Series::list(&series)
                 .and_then(|mut series| series.remove_unfinished().and_then(|()| series.remove_oldest(1)));
@@ -102,14 +104,11 @@ impl<'a> Maintainer<'a> {
                 .find_gap()
                 .and_then(|()| self.tend_fulls())
                 .and(self.copy_evidence())
-                .and(drive::check_key_is_absent(
-                    &self.target.record().folder,
-                    &self.backup.key,
-                ));
+                .and(self.check_key_is_absent());
             let problem = outcome
                 .err()
                 .filter(|_| !self.connection.is_cancelled())
-                .map(|error| drive::problem(&error));
+                .map(|error| self.target.problem(&error));
             let next = tokio::time::Instant::now()
                 + if problem.is_some() {
                     PAUSE.max(began.elapsed() * 10)
@@ -184,7 +183,12 @@ impl<'a> Maintainer<'a> {
         };
         let (now, checked_at) = (centre.now(), full.checked_at());
         let missing = publish(self.backup, &self.target, &full)?;
-        while series.remove_oldest(self.backup.settings.fulls_kept.get().into())? {}
+        let kept = if self.target.is_on_own_disk {
+            1
+        } else {
+            self.backup.settings.fulls_kept.get().into()
+        };
+        while series.remove_oldest(kept)? {}
         let may_begin = |due: Instant| {
             now.since_ms(due) > POSTPONED_MS_MAX || !centre.read(|state| is_sitting_near(state, now))
         };
@@ -223,7 +227,8 @@ impl<'a> Maintainer<'a> {
         series.remove_unfinished()?;
         if let Some(last) = series.fulls.last() {
             let needed = last.bytes()? + series.bytes_after(last)? + SPARE_BYTES;
-            while drives::free_bytes(&series.path)? < needed {
+            let reserved = self.backup.reserved_bytes(&self.target);
+            while drives::free_bytes(&series.path)?.saturating_sub(reserved) < needed {
                 ensure!(
                     series.remove_oldest(1)?,
                     io::Error::from(io::ErrorKind::StorageFull)
@@ -246,7 +251,11 @@ impl<'a> Maintainer<'a> {
             centre.now(),
             level,
         );
-        let pieces = pieces.map(|piece| self.check_connected().and_then(|()| Ok(piece?)));
+        let pieces = pieces.map(|piece| {
+            self.check_connected()?;
+            self.backup.check_room(&self.target)?;
+            Ok(piece?)
+        });
         full.write(&self.backup.key, pieces)
             .inspect_err(|_| drop(series.remove_unfinished()))?;
         let missing_files = publish(self.backup, &self.target, &full)?.len();
@@ -271,9 +280,14 @@ impl<'a> Maintainer<'a> {
             full: full.path.clone(),
             written: self.written(),
         };
-        let attempt = || match &self.backup.checker {
-            Some(checker) => check.run_in_child(checker, &self.backup.key, &self.connection),
-            None => check.run(&self.backup.key, &self.connection),
+        // On the own disk, only the weekly check is a trial. A start or an upgrade then costs no memory for a second state.
+        let is_only_read = self.target.is_on_own_disk && full.checked_at().is_none();
+        let attempt = || {
+            if is_only_read {
+                check.read(&self.backup.key, &self.connection)
+            } else {
+                check.run(self.backup.checker.as_ref(), &self.backup.key, &self.connection)
+            }
         };
         // Unplugging the drive also fails the check. Pause before the retry, so that the writer thread can notice a
         // missing drive.
@@ -286,6 +300,9 @@ impl<'a> Maintainer<'a> {
         let Err(error) = outcome else {
             self.target.progress().damaged_chain = None;
             tracing::info!(path = %full.path.display(), "the backup has passed its check");
+            if full.missing()?.is_empty() {
+                self.backup.remove_from_own_disk(full.path.parent());
+            }
             return Ok(());
         };
         let mut progress = self.target.progress();
@@ -320,6 +337,14 @@ impl<'a> Maintainer<'a> {
             }
         }
         Ok(())
+    }
+
+    /// The own disk has the key anyway.
+    fn check_key_is_absent(&self) -> Result<()> {
+        if self.target.is_on_own_disk {
+            return Ok(());
+        }
+        drive::check_key_is_absent(&self.target.record().folder, &self.backup.key)
     }
 
     fn check_connected(&self) -> Result<()> {

@@ -52,7 +52,7 @@ struct Searched {
 pub(super) fn run(backup: &ContinuousBackup) {
     while !backup.stop.is_cancelled() {
         thread::sleep(TICK);
-        let Some(target) = backup.target() else { continue };
+        let target = backup.target();
         let mut search = Search::new(backup, &target);
         while !search.is_stopped() {
             let began = Instant::now();

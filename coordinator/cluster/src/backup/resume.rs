@@ -14,7 +14,7 @@ use super::{
     label::{self, Label},
     segment::Position,
     series::{ROOT, Series},
-    target::{ContinuousBackup, Target},
+    target::{ContinuousBackup, Target, new_series_name},
 };
 use crate::{history, raft::NextChanges};
 
@@ -38,7 +38,7 @@ pub(super) fn position(backup: &ContinuousBackup, target: &Target) -> Result<(Se
             "the backup is of another history, or newer than this data directory, so a new series begins"
         );
         backup.save(target, |record| {
-            (record.series, record.history) = (backup.new_series_name(), history);
+            (record.series, record.history) = (new_series_name(&backup.centre), history);
         })?;
         return position(backup, target);
     }
@@ -75,7 +75,7 @@ pub(super) fn position(backup: &ContinuousBackup, target: &Target) -> Result<(Se
 
 /// Returns `None` while the cluster's level has no histories, unless a restore has begun one. A series then goes by its
 /// time, as it did in the version whose level the cluster still has.
-fn current_label(backup: &ContinuousBackup) -> Result<Option<Label>> {
+pub(super) fn current_label(backup: &ContinuousBackup) -> Result<Option<Label>> {
     // Read the file first, because it is deleted only after the state has its history. The error becomes text, so that
     // the alarm does not blame the backup's drive.
     let pending = history::pending(&backup.data).map_err(|error| anyhow::anyhow!("history.json: {error}"))?;

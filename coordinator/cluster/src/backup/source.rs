@@ -11,7 +11,7 @@ use std::{
 use anyhow::Result;
 use bytes::Bytes;
 
-use super::{full, segment::Segment, series::ROOT, target::Record};
+use super::{full, own_disk, segment::Segment, series::ROOT, target::Record};
 use crate::{
     keys::{backup_file, cluster_key::ClusterKey},
     listing::names_in,
@@ -50,12 +50,15 @@ pub(super) fn all_in(folder: &Path, own: &Path) -> Vec<Source> {
     folders.flat_map(sources_in).collect()
 }
 
-/// Returns the frames on the drive that the data directory `data` has as its backup's, if any.
+/// Returns the frames in the backups of the data directory `data`: on its own disk, and on its drive if it has one.
 pub fn frames_on_drive(data: &Path, key: &ClusterKey) -> Arc<FrameSource<'static>> {
     let (data, key) = (data.to_owned(), key.clone());
     Arc::new(move |visit| {
-        let Some(record) = Record::read(&data) else { return };
-        for source in all_in(&record.folder, &record.series_path()) {
+        let on_drive = Record::read(&data)
+            .into_iter()
+            .flat_map(|record| all_in(&record.folder, &record.series_path()));
+        let on_own_disk = all_in(&own_disk::folder(&data), Path::new(""));
+        for source in on_own_disk.into_iter().chain(on_drive) {
             let mut flow = ControlFlow::Continue(());
             let read = source.read(&key, |frame| {
                 flow = visit(frame);

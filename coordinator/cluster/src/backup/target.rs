@@ -19,10 +19,12 @@ use upkeep::drives;
 
 use super::{
     check::Checker,
-    drive::{check_folder, check_key_is_absent},
+    drive::{self, check_folder, check_key_is_absent},
     full::time_in_name,
+    label::Label,
+    own_disk::{self, Shortage},
     segment::Position,
-    series::ROOT,
+    series::{ROOT, Series},
     settings::BackupSettings,
 };
 use crate::{
@@ -31,7 +33,7 @@ use crate::{
 };
 
 /// A backup that has not been up to date for this long raises an alarm.
-const BEHIND_AFTER: Duration = Duration::from_mins(1);
+pub(super) const BEHIND_AFTER: Duration = Duration::from_mins(1);
 /// How long a change of folder waits for the writer to leave the old drive, which may hang.
 const MARKED_WITHIN: Duration = Duration::from_secs(3);
 const NOTE: &str = "This is the encrypted backup of a Pariksha installation. Change nothing here.\r\n\
@@ -50,7 +52,7 @@ pub struct ContinuousBackup {
     pub(super) stop: CancellationToken,
     /// The runtime on which the backup's threads call Raft.
     pub(super) runtime: tokio::runtime::Handle,
-    target: Mutex<Option<Arc<Target>>>,
+    target: Mutex<Arc<Target>>,
     /// Locked while `backup.json` is written, so that a replaced [`Target`] cannot overwrite its successor's record.
     saving: Mutex<()>,
 }
@@ -72,11 +74,12 @@ pub(super) struct Record {
     pub(super) current_at: Option<Instant>,
 }
 
-/// The configured backup folder. Setting a folder, even the same one, creates a new `Target`. The `progress` lock is
-/// never held during I/O on the drive.
+/// The configured backup folder, or else the one in the data directory. Setting a folder, even the same one, creates a
+/// new `Target`. The `progress` lock is never held during I/O on the drive.
 #[derive(Debug)]
 pub(super) struct Target {
     pub(super) replaced: CancellationToken,
+    pub(super) is_on_own_disk: bool,
     progress: Mutex<Progress>,
 }
 
@@ -104,6 +107,7 @@ pub(super) struct Progress {
     pub(super) searched_in_vain: BTreeSet<FileKey>,
     /// The writer has found the drive full, and asks the maintainer to delete an old backup.
     pub(super) needs_room: bool,
+    pub(super) shortage: Option<Shortage>,
     pub(super) writer_problem: Option<String>,
     pub(super) maintainer_problem: Option<String>,
 }
@@ -126,9 +130,11 @@ impl Progress {
 }
 
 impl Target {
-    fn new(record: Record) -> Arc<Self> {
+    /// Without a `named` folder, the backup is in the data directory.
+    fn new(named: Option<Record>, centre: &Centre, data: &Path, key: &ClusterKey) -> Arc<Self> {
+        let is_on_own_disk = named.is_none();
         let progress = Progress {
-            record,
+            record: named.unwrap_or_else(|| own_disk_record(centre, data, key)),
             current_since: tokio::time::Instant::now(),
             connection: None,
             newest_full: Position::default(),
@@ -141,11 +147,13 @@ impl Target {
             missing_sittings: None,
             searched_in_vain: BTreeSet::new(),
             needs_room: false,
+            shortage: None,
             writer_problem: None,
             maintainer_problem: None,
         };
         Arc::new(Self {
             replaced: CancellationToken::new(),
+            is_on_own_disk,
             progress: progress.into(),
         })
     }
@@ -156,6 +164,15 @@ impl Target {
 
     pub(super) fn record(&self) -> Record {
         self.progress().record.clone()
+    }
+
+    /// Describes a failure, and what to do about it, for the backup's alarm.
+    pub(super) fn problem(&self, error: &anyhow::Error) -> String {
+        if self.is_on_own_disk {
+            own_disk::problem(error)
+        } else {
+            drive::problem(error)
+        }
     }
 
     pub(super) fn status(&self, centre: &Centre) -> BackupStatus {
@@ -211,7 +228,7 @@ impl ContinuousBackup {
         let file = data.join(BACKUP_RECORD);
         // An unreadable record becomes the default, whose empty folder raises the alarm for a missing drive.
         let read = || Record::read(data).unwrap_or_default();
-        let target = file.exists().then(|| Target::new(read())).into();
+        let target = Target::new(file.exists().then(read), &centre, data, &key).into();
         Self {
             centre,
             key,
@@ -240,8 +257,8 @@ impl ContinuousBackup {
             .collect()
     }
 
-    /// Sets the folder that the backup is written to. `None` stops the backup. An error's message says what to do.
-    /// Blocks.
+    /// Sets the folder that the backup is written to. With `None`, it goes to the data directory. An error's message
+    /// says what to do. Blocks.
     pub fn set_folder(&self, folder: Option<&Path>, named_by: NamedBy) -> Result<()> {
         let is_sole_officers = named_by == NamedBy::SoleOfficer || self.centre.read(State::approves_alone);
         if let Some(folder) = folder {
@@ -251,13 +268,11 @@ impl ContinuousBackup {
         let (saving, old) = (lock(&self.saving), self.target());
         let record = folder.map(|folder| {
             let series = || Record {
-                series: self.new_series_name(),
+                series: new_series_name(&self.centre),
                 ..Record::default()
             };
-            let kept = old
-                .as_ref()
-                .map(|old| old.record())
-                .filter(|old| !old.series.is_empty())
+            let kept = Some(old.record())
+                .filter(|record| !old.is_on_own_disk && !record.series.is_empty())
                 .unwrap_or_else(series);
             Record {
                 folder: folder.into(),
@@ -267,15 +282,12 @@ impl ContinuousBackup {
             }
         });
         self.write_record(record.as_ref())?;
-        *lock(&self.target) = record.map(Target::new);
-        if let Some(old) = &old {
-            old.replaced.cancel();
-        }
+        let target = Target::new(record, &self.centre, &self.data, &self.key);
+        *lock(&self.target) = target;
+        old.replaced.cancel();
         drop(saving);
         // The writer marks the old series as stopped. Wait for that, because the caller may unmount the drive next.
-        upkeep::within(MARKED_WITHIN, || {
-            old.as_ref().is_none_or(|old| old.progress().connection.is_none())
-        });
+        upkeep::within(MARKED_WITHIN, || old.progress().connection.is_none());
         self.report();
         tracing::info!(?folder, "the backup's folder is set");
         Ok(())
@@ -290,16 +302,7 @@ impl ContinuousBackup {
         written.context("the main server's user must be able to write there")
     }
 
-    pub(super) fn new_series_name(&self) -> String {
-        format!(
-            "{}_machine-{}_{:08x}",
-            time_in_name(self.centre.now()),
-            self.centre.id(),
-            rand::random::<u32>()
-        )
-    }
-
-    pub(super) fn target(&self) -> Option<Arc<Target>> {
+    pub(super) fn target(&self) -> Arc<Target> {
         lock(&self.target).clone()
     }
 
@@ -308,6 +311,9 @@ impl ContinuousBackup {
         let _saving = lock(&self.saving);
         ensure!(!target.replaced.is_cancelled(), "another folder was named");
         change(&mut target.progress().record);
+        if target.is_on_own_disk {
+            return Ok(());
+        }
         self.write_record(Some(&target.record()))
     }
 
@@ -329,18 +335,21 @@ impl ContinuousBackup {
 
     /// Fails if the folder was set under a sole officer and a second officer has since been added. Call it after
     /// reading the data to write, so that nothing from after that addition can reach the first officer's drive.
+    /// Also fails if the backup would take room that the coordinator needs.
     pub(super) fn check_allowed(&self, target: &Target) -> Result<()> {
         ensure!(
             !target.record().is_sole_officers || self.centre.read(State::approves_alone),
             "it has stopped, because there are two officers now and the first has the key; have the PC's administrator name a folder that no officer gets alone"
         );
-        Ok(())
+        self.check_room(target)
     }
 
-    /// Publishes the status, and logs each new problem.
+    /// Publishes the status of the backup on a drive, and logs each new problem. The backup on the own disk is left out,
+    /// because the archiver and the other coordinators take a reported backup for a second copy.
     pub(super) fn report(&self) {
         self.centre.report_storage(|report| {
-            let status = self.target().map(|target| target.status(&self.centre));
+            let target = self.target();
+            let status = (!target.is_on_own_disk).then(|| target.status(&self.centre));
             let [before, now] =
                 [&report.backup, &status].map(|one| one.as_ref().and_then(|one| one.problem.as_deref()));
             match now {
@@ -361,6 +370,33 @@ pub enum NamedBy {
     SoleOfficer,
     /// Somebody on the machine itself who can read the data directory.
     Root,
+}
+
+/// Returns the record that continues the newest series on the own disk. It is never saved, because a copy of the data directory has
+/// its own copy of the series.
+fn own_disk_record(centre: &Centre, data: &Path, key: &ClusterKey) -> Record {
+    let folder = own_disk::folder(data);
+    let newest = Series::all_in(&folder.join(ROOT)).unwrap_or_default().pop();
+    let label = newest
+        .as_ref()
+        .and_then(|series| Label::read(&series.path, key).ok()?);
+    let name = newest.and_then(|series| Some(series.path.file_name()?.to_str()?.to_owned()));
+    Record {
+        folder,
+        series: name.unwrap_or_else(|| new_series_name(centre)),
+        history: label.map_or_default(|label| label.history.id),
+        written_max: u64::MAX,
+        ..Record::default()
+    }
+}
+
+pub(super) fn new_series_name(centre: &Centre) -> String {
+    format!(
+        "{}_machine-{}_{:08x}",
+        time_in_name(centre.now()),
+        centre.id(),
+        rand::random::<u32>()
+    )
 }
 
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {

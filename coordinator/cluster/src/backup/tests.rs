@@ -3,6 +3,8 @@
 mod damage;
 mod drive;
 mod histories;
+mod own_disk;
+mod trial;
 
 use std::fs;
 

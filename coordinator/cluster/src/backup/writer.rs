@@ -11,7 +11,7 @@ use tokio::time::Instant;
 use upkeep::drives;
 
 use super::{
-    drive, label, resume,
+    drive, label, own_disk, resume,
     segment::{SEGMENT_BYTES, SegmentWriter},
     series::ROOT,
     target::{ContinuousBackup, Target},
@@ -36,15 +36,11 @@ struct Writer<'a> {
 
 pub(super) fn run(backup: &ContinuousBackup) {
     while !backup.stop.is_cancelled() {
-        let Some(target) = backup.target() else {
-            backup.centre.hold_log_after(None);
-            thread::sleep(TICK);
-            continue;
-        };
+        let target = backup.target();
         if let Err(error) = Writer::connect(backup, &target).and_then(Writer::follow) {
             let mut progress = target.progress();
             (progress.writer_problem, progress.needs_room) =
-                (Some(drive::problem(&error)), drive::is_full(&error));
+                (Some(target.problem(&error)), drive::is_full(&error));
             drop(progress);
             thread::sleep(PROBE_EVERY);
         }
@@ -57,8 +53,12 @@ impl<'a> Writer<'a> {
         // Check that the key is this cluster's. Nobody could restore a backup encrypted with another key.
         authority::of_cluster(&backup.centre, &backup.key).map_err(anyhow::Error::msg)?;
         let folder = target.record().folder;
-        fs::metadata(folder.join(ROOT))?;
-        drives::check_separate(&folder, &backup.data)?;
+        if target.is_on_own_disk {
+            own_disk::prepare(&folder)?;
+        } else {
+            fs::metadata(folder.join(ROOT))?;
+            drives::check_separate(&folder, &backup.data)?;
+        }
         let history = backup.centre.read(recorded_history);
         let (series, after) = resume::position(backup, target)?;
         backup.save(target, |record| {
@@ -98,6 +98,7 @@ impl<'a> Writer<'a> {
                 }
             } else if probed_at.elapsed() >= PROBE_EVERY {
                 self.file.probe()?;
+                self.backup.check_room(self.target)?;
                 probed_at = Instant::now();
             }
             thread::sleep(TICK);

@@ -1,5 +1,7 @@
 //! Applied entries for the continuous backup. They are read from the log afterwards, so applying never waits for the backup's drive.
 
+use std::path::Path;
+
 use anyhow::Result;
 use openraft::EntryPayload;
 use protocol::time::Instant;
@@ -11,9 +13,10 @@ use super::{
     types::{Entry, frames_in_entry},
 };
 
-/// The file that exists in the data directory while a backup folder is configured. If it exists at startup, the Raft
-/// log is not purged straight away.
+/// The file that exists in the data directory while a backup folder is configured.
 pub(crate) const BACKUP_RECORD: &str = "backup.json";
+/// The folder in the data directory that has the backup while no other is configured.
+pub(crate) const OWN_DISK_BACKUP: &str = "backup";
 /// The approximate maximum size of the entries in one batch.
 const BATCH_BYTES: usize = 1 << 20;
 
@@ -34,6 +37,13 @@ pub(crate) enum NextChanges {
     Batch(Changes),
     /// The next entry is not in the log: it was purged, or arrived as part of a snapshot.
     Gap,
+}
+
+/// Returns whether the data directory has a backup to continue. Raft's log is then not purged straight after the start.
+pub(super) fn has_backup(data: &Path) -> bool {
+    [BACKUP_RECORD, OWN_DISK_BACKUP]
+        .iter()
+        .any(|name| data.join(name).exists())
 }
 
 impl Changes {

@@ -7,8 +7,7 @@
 use std::{
     fmt::Debug,
     io,
-    ops::{ControlFlow, RangeBounds},
-    path::Path,
+    ops::RangeBounds,
     sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
 
@@ -17,7 +16,6 @@ use openraft::{
     storage::{IOFlushed, RaftLogStorage},
 };
 
-use bytes::Bytes;
 use daemon::CancellationToken;
 use store::disk::Disk;
 use tokio::sync::watch;
@@ -41,14 +39,13 @@ pub(super) struct LogStore {
 }
 
 impl LogStore {
-    /// Opens or creates the log in `dir`. Blocks.
-    pub(super) fn open(dir: &Path, segment_bytes: u64) -> Result<Self, WalError> {
-        Ok(Self {
-            wal: Arc::new(Mutex::new(Wal::open(dir, segment_bytes)?)),
+    pub(super) fn new(wal: Wal) -> Self {
+        Self {
+            wal: Arc::new(Mutex::new(wal)),
             cache: Arc::default(),
             applied: None,
             disk: None,
-        })
+        }
     }
 
     /// Makes each purge wait until `applied` has reached the purged index. Cancelling `failed` signals that it never
@@ -68,18 +65,13 @@ impl LogStore {
         }
     }
 
-    pub(super) fn is_deleted(&self) -> bool {
-        self.lock().is_deleted()
+    pub(super) fn is_displaced(&self) -> bool {
+        self.lock().is_displaced()
     }
 
-    /// Rewrites deleted files. The log must be reopened before it can be written again.
+    /// Rewrites displaced files. The log must be reopened before it can be written again.
     pub(super) fn put_back(&self) -> io::Result<()> {
         self.lock().put_back()
-    }
-
-    /// Returns whether no vote and no entry was ever stored.
-    pub(super) fn is_empty(&self) -> bool {
-        self.lock().is_empty()
     }
 
     /// Raises the stored vote to the term of the `applied` entry if it is older, as it is after the log was deleted. A
@@ -120,10 +112,6 @@ impl LogStore {
     ) -> Result<Vec<Entry>, WalError> {
         let found = self.lock().find(range, bytes_max);
         found.read()
-    }
-
-    pub(super) fn visit_frames(&self, visit: &mut dyn FnMut(Bytes) -> ControlFlow<()>) {
-        self.lock().visit_frames(visit);
     }
 
     fn lock(&self) -> MutexGuard<'_, Wal> {
@@ -277,9 +265,8 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let (applied, seen) = watch::channel(4);
         let failed = CancellationToken::new();
-        let mut store = LogStore::open(dir.path(), 1 << 20)
-            .unwrap()
-            .purging_after(seen, failed.clone());
+        let mut store =
+            LogStore::new(Wal::open(dir.path(), 1 << 20).unwrap()).purging_after(seen, failed.clone());
         let upto = crate::raft::types::entry_id(1, 1, 5);
         let early = tokio::time::timeout(Duration::from_millis(50), store.purge(upto)).await;
         assert!(early.is_err(), "it waits");

@@ -295,6 +295,10 @@ impl Centre {
         is_any && self.spaces().into_iter().filter(is_critical).count() * 2 > self.members().len()
     }
 
+    pub(crate) fn own_space(&self) -> Space {
+        self.inner.own.disk.space()
+    }
+
     /// Returns the disk space of this coordinator and of each member that recently sent a heartbeat.
     pub fn spaces(&self) -> Vec<(CoordinatorId, Space)> {
         let own = (self.id(), self.inner.own.disk.space());

@@ -1,6 +1,7 @@
 //! Proposes commands from any coordinator. The leader hands them to Raft, a follower forwards them to the leader, and
 //! both retry while there is no leader. The timeout is extended while entries are being transferred over a slow line. A
-//! command with an unknown outcome is retried only if it is idempotent. Otherwise the caller gets an error.
+//! command with an unknown outcome is retried only if it is idempotent. Otherwise the caller gets an error. Once an
+//! attempt may have taken effect, every failure is [`ProposeError::Uncertain`].
 
 use std::time::Duration;
 
@@ -49,9 +50,10 @@ pub enum ProposeError {
         "this machine of the main server has {0} proposals under way, no more are taken just now; try again"
     )]
     Busy(usize),
-    /// No leader could be reached before the timeout.
+    /// No leader could be reached before the timeout. The caller may have proposed other commands before, so the message
+    /// speaks only of this one.
     #[error(
-        "the main server has no leader that answers ({0}); nothing was changed, try again when a majority of its machines is up"
+        "the main server has no leader that answers ({0}), so the work stopped there; try again when a majority of its machines is up"
     )]
     NoLeader(String),
     /// The command was proposed, but its outcome is unknown.
@@ -73,13 +75,42 @@ pub enum ProposeError {
 
 pub(super) enum ProposeAttempt {
     /// The commands were committed and applied, with these results.
-    Done(Vec<Result<Outcome, Rejection>>),
+    Done(Outcomes),
     /// No leader accepted the commands. Contains a hint at the current leader, and the reason.
     NotLeader(Option<CoordinatorId>, String),
     /// The commands may have been accepted, but their outcome is unknown.
     Uncertain(String),
-    /// The local Raft has shut down, so retrying is pointless.
+    /// The local Raft had shut down before it got the commands, so retrying is pointless.
     Stopped(String),
+}
+
+type Outcomes = Vec<Result<Outcome, Rejection>>;
+
+impl ProposeAttempt {
+    /// Returns the proposal's result, if this was its last attempt and no earlier one can have taken effect.
+    fn into_result(self) -> Result<Outcomes, ProposeError> {
+        match self {
+            Self::Done(answers) => Ok(answers),
+            Self::NotLeader(_, why) => Err(ProposeError::NoLeader(why)),
+            Self::Uncertain(why) => Err(ProposeError::Uncertain(why)),
+            Self::Stopped(why) => Err(ProposeError::Stopped(why)),
+        }
+    }
+
+    /// Returns the proposal's result, if an earlier attempt may have taken effect. Even a rejection proves nothing
+    /// then, because the state may have changed between the attempts.
+    fn into_result_after_doubt(self) -> Result<Outcomes, ProposeError> {
+        let why = match self {
+            Self::Done(answers) => match answers.iter().find_map(|answer| answer.as_ref().err()) {
+                Some(rejection) => {
+                    format!("it got no answer, and was refused when it was repeated: {rejection}")
+                }
+                None => return Ok(answers),
+            },
+            Self::NotLeader(_, why) | Self::Uncertain(why) | Self::Stopped(why) => why,
+        };
+        Err(ProposeError::Uncertain(why))
+    }
 }
 
 impl Centre {
@@ -93,11 +124,7 @@ impl Centre {
 
     /// Proposes commands in order without waiting between them, and returns each one's result. If there are several,
     /// all must be idempotent. Together they must fit into one message.
-    pub async fn propose_all(
-        &self,
-        by: &str,
-        commands: Vec<Command>,
-    ) -> Result<Vec<Result<Outcome, Rejection>>, ProposeError> {
+    pub async fn propose_all(&self, by: &str, commands: Vec<Command>) -> Result<Outcomes, ProposeError> {
         self.read(|state| {
             commands
                 .iter()
@@ -140,23 +167,14 @@ impl Centre {
                 Some(id) => self.forward(id, by, &commands, deadline).await,
                 None => ProposeAttempt::NotLeader(None, "nobody leads".to_owned()),
             };
-            let (hint, why) = match tried {
-                ProposeAttempt::Done(answers) => return Ok(answers),
-                ProposeAttempt::Stopped(why) => return Err(ProposeError::Stopped(why)),
-                ProposeAttempt::Uncertain(why) if !idempotent => return Err(ProposeError::Uncertain(why)),
-                ProposeAttempt::Uncertain(why) => {
-                    may_be_applied = true;
-                    (None, why)
-                }
-                ProposeAttempt::NotLeader(hint, why) => (hint, why),
+            may_be_applied |= matches!(tried, ProposeAttempt::Uncertain(_));
+            let has_time = Instant::now() + PAUSE < deadline;
+            let hint = match tried {
+                ProposeAttempt::NotLeader(hint, _) if has_time => hint,
+                ProposeAttempt::Uncertain(_) if has_time && idempotent => None,
+                last if may_be_applied => return last.into_result_after_doubt(),
+                last => return last.into_result(),
             };
-            if Instant::now() + PAUSE >= deadline {
-                return Err(if may_be_applied {
-                    ProposeError::Uncertain(why)
-                } else {
-                    ProposeError::NoLeader(why)
-                });
-            }
             sleep(PAUSE).await;
             leader = hint
                 .filter(|hint| Some(*hint) != leader)
@@ -214,8 +232,9 @@ impl Centre {
                         "another machine became the leader meanwhile".to_owned(),
                     );
                 }
+                // The entries may be in the log, and are then committed by another leader or after the restart.
                 Some(Some(Err(_)) | None) => {
-                    return ProposeAttempt::Stopped("Raft gives no more answers".to_owned());
+                    return ProposeAttempt::Uncertain(format!("machine {} stopped meanwhile", self.id()));
                 }
                 None => return ProposeAttempt::Uncertain("no majority confirmed it in time".to_owned()),
             }
@@ -349,5 +368,27 @@ fn bytes_of(command: &Command) -> usize {
             scores.iter().map(|score| bytes(score) + SCORE_BYTES_MAX).sum()
         }
         other => codec::encode(other).map_or(usize::MAX, |bytes| bytes.len()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn no_failure_is_certain_after_an_attempt_that_may_have_taken_effect() {
+        let failures = [
+            ProposeAttempt::Done(vec![Err(Rejection::NotPossible("why".into()))]),
+            ProposeAttempt::NotLeader(None, "why".into()),
+            ProposeAttempt::Stopped("why".into()),
+        ];
+        for last in failures {
+            let result = last.into_result_after_doubt();
+            assert!(
+                matches!(&result, Err(ProposeError::Uncertain(why)) if why.contains("why")),
+                "{result:?}"
+            );
+        }
+        assert!(ProposeAttempt::Done(Vec::new()).into_result_after_doubt().is_ok());
     }
 }

@@ -19,11 +19,11 @@ use protocol::{
 use super::{
     backup::Piece,
     changes::Changes,
+    data_directory::{STATE_DIRECTORY, set_mark},
     missing::sittings_in,
     salvage::Salvage,
     settings::RaftSettings,
     snapshot::Spool,
-    start::{STATE_DIRECTORY, set_mark},
     state_disk::{ARCHIVE_DIRECTORY, CheckedRuns, Span, StateDisk},
     state_machine::{EvictionPolicy, Machine},
 };

@@ -3,7 +3,7 @@
 //! It looks in Raft's log, in copies of the archive, and in the backup. If frames are still missing, the start fails.
 //! Only `recover` goes further: it **rewinds** the log to before the damage, so that the node delivers the rest again.
 
-use std::ops::ControlFlow;
+use std::{cell::RefCell, ops::ControlFlow, path::PathBuf};
 
 use anyhow::Result;
 use bytes::Bytes;
@@ -24,6 +24,8 @@ pub(super) struct Salvage<'a> {
     pub(super) raft_log: Option<&'a FrameSource<'a>>,
     pub(super) backup: Option<&'a FrameSource<'a>>,
     pub(super) may_rewind: bool,
+    /// Collects the files that the repair adds to the archive.
+    pub(super) created: Option<&'a RefCell<Vec<PathBuf>>>,
 }
 
 impl Salvage<'_> {
@@ -45,9 +47,13 @@ impl Salvage<'_> {
         }
         let lost = || disk.archive.entries(|entry| entry.is_lost() && is_needed(entry));
         let mut repair = ArchiveRepair::new(disk, lost().into_iter().map(|entry| entry.span));
-        search(&mut repair, self.raft_log)?;
-        repair.offer_files(&disk.copied_files())?;
-        search(&mut repair, self.backup)?;
+        let searched = search(&mut repair, self.raft_log)
+            .and_then(|()| repair.offer_files(&disk.copied_files()))
+            .and_then(|()| search(&mut repair, self.backup));
+        if let Some(created) = self.created {
+            created.borrow_mut().append(&mut repair.created);
+        }
+        searched?;
         if !self.may_rewind {
             return Ok(Vec::new());
         }

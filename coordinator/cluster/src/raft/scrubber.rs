@@ -90,6 +90,10 @@ impl Centre {
     async fn keep_repairing(&self) {
         let mut searched = SearchedCopies::default();
         loop {
+            let disk = self.inner.machine.state_disk().clone();
+            if let Ok(Err(error)) = daemon::blocking::spawn(move || disk.check_journal_length()).await {
+                tracing::warn!(%error, "the journals could not be checked");
+            }
             if self.inner.machine.state_disk().take_has_repaired() {
                 let now = self.now();
                 self.note_repair(self.id(), now);

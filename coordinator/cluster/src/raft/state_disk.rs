@@ -71,6 +71,7 @@ use store::{
 pub(super) use self::{
     appending::JOURNAL_LEVEL,
     archive::{Archive, ArchiveEntry},
+    compaction::has_database,
     directories::TableSums,
     missing::Summaries,
     packed::{CheckedRuns, unpack_all},

@@ -82,7 +82,8 @@ struct Core {
 }
 
 impl Machine {
-    /// Opens the store in `dir`, and rebuilds the state from its rows and frames. Blocks.
+    /// Opens the store in `dir`, and rebuilds the state from its rows and frames. Call
+    /// [`StateDisk::resume_journal`] before frames are added to an existing store. Blocks.
     pub(super) fn open(
         dir: &Path,
         settings: &store::Settings,

@@ -210,6 +210,32 @@ async fn without_a_majority_a_proposal_ends_with_a_clear_error_in_time() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
+async fn a_leader_that_stops_with_a_command_in_its_log_says_that_the_outcome_is_unknown() {
+    let mut cluster = Cluster::of(2).await;
+    let leader = cluster.centre(cluster.leader().await).clone();
+    cluster.stop(cluster.a_follower()).await;
+    let before = leader.progress().last;
+    let is_logged = || leader.progress().last > before;
+    let stopping = async {
+        eventually("the command is in the log", is_logged).await;
+        leader.inner.raft.shutdown().await.unwrap();
+        std::future::pending().await
+    };
+    let proposed = tokio::select! {
+        proposed = leader.propose("test", Command::AddDistrict { name: "Latur".into() }) => proposed,
+        never = stopping => never,
+    };
+    // On a slow machine the leader's lease may end first, and Raft then takes no command.
+    match proposed {
+        Err(ProposeError::Uncertain(_)) => {}
+        Err(error @ ProposeError::NoLeader(_)) => assert!(!error.to_string().contains("nothing was changed")),
+        other => panic!("{other:?}"),
+    }
+    drop(leader);
+    cluster.stop_all().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 4)]
 async fn one_that_is_alone_goes_on_without_its_log_and_not_without_its_state() {
     let mut cluster = Cluster::of(1).await;
     let mut node = cluster.register_node("aurangabad-1").await;

@@ -22,10 +22,11 @@ use std::{
 };
 
 use protocol::codec::CodecError;
-use store::page_cache;
+use store::{held_file, page_cache};
 
 use self::record::{HEADER_BYTES, Mark, Metadata, Payload, Read};
 use super::types::EntryId;
+use crate::listing::names_in;
 
 /// The maximum size of the entries in one limited read. At least one entry is always returned.
 pub(super) const READ_BYTES_MAX: usize = 512 * 1024;
@@ -43,19 +44,28 @@ pub enum WalError {
         source: io::Error,
     },
     /// Bytes that had been synced have changed.
-    #[error(
-        "the Raft log {path} is damaged at byte {at}: keep the directory for an inquiry, and join this machine anew with a new token"
-    )]
+    #[error("the Raft log {path} is damaged at byte {at}")]
     Damaged { path: PathBuf, at: u64 },
-    #[error(
-        "the Raft log in {dir} has a gap before entry {index}: keep the directory for an inquiry, and join this machine anew with a new token"
-    )]
+    #[error("the Raft log in {dir} has a gap before entry {index}")]
     Gap { dir: PathBuf, index: u64 },
+    /// Entries were purged that the state has not applied.
+    #[error("the state is an older copy, which ends before the Raft log in {0} begins")]
+    Ahead(PathBuf),
     #[error(transparent)]
     Codec(#[from] CodecError),
     /// An earlier write failed, or this one could not be started.
     #[error("the Raft log has failed before ({0}) and takes nothing more; start the coordinator again")]
     Failed(String),
+}
+
+impl WalError {
+    /// Returns whether the stored log is at fault, rather than the machine.
+    pub(super) fn is_caused_by_data(&self) -> bool {
+        match self {
+            Self::Damaged { .. } | Self::Gap { .. } | Self::Ahead(_) => true,
+            Self::Io { .. } | Self::Codec(_) | Self::Failed(_) => false,
+        }
+    }
 }
 
 #[derive(Debug, Clone)]
@@ -91,14 +101,16 @@ pub(super) struct Wal {
 // === impl Wal: opening ===
 
 impl Wal {
-    /// Opens or creates the log in `dir`. A torn tail, which was never acknowledged, is truncated. Any other record
-    /// that fails verification is [`WalError::Damaged`].
+    /// Opens or creates the log in `dir` for writing.
     pub(super) fn open(dir: &Path, segment_bytes: u64) -> Result<Self, WalError> {
-        let io = |source| WalError::Io {
-            path: dir.to_owned(),
-            source,
-        };
-        fs::create_dir_all(dir).map_err(io)?;
+        let wal = Self::read(dir, segment_bytes)?;
+        wal.check_gaps()?;
+        wal.begin()
+    }
+
+    /// Reads the log in `dir`, and changes no file. A torn tail, which was never acknowledged, is skipped. Any other
+    /// record that fails verification is [`WalError::Damaged`]. Call [`Self::begin`] before any write.
+    pub(super) fn read(dir: &Path, segment_bytes: u64) -> Result<Self, WalError> {
         let mut wal = Self {
             dir: dir.to_owned(),
             segment_bytes,
@@ -108,16 +120,35 @@ impl Wal {
             synced: 0,
             failed: None,
         };
-        let numbers = numbers(dir).map_err(io)?;
+        let numbers = numbers(dir).map_err(io_error(dir))?;
         for number in &numbers {
             wal.replay(*number, Some(number) == numbers.last())?;
         }
-        if numbers.is_empty() {
-            wal.begin_segment(1)?;
-        }
         wal.drop_purged();
-        wal.check_gaps()?;
         Ok(wal)
+    }
+
+    /// Fails unless the entries continue, without a gap, a state that has `applied` as its last.
+    pub(super) fn check_continues(&self, applied: Option<EntryId>) -> Result<(), WalError> {
+        if self.purged() > applied {
+            return Err(WalError::Ahead(self.dir.clone()));
+        }
+        self.check_gaps()
+    }
+
+    /// Makes the log ready for writing: creates it if there is none, and sets a torn tail aside.
+    pub(super) fn begin(mut self) -> Result<Self, WalError> {
+        let Some(last) = self.segments.values().next_back() else {
+            fs::create_dir_all(&self.dir).map_err(io_error(&self.dir))?;
+            self.begin_segment(1)?;
+            return Ok(self);
+        };
+        held_file::cut(&last.file, &last.path, last.bytes).map_err(io_error(&last.path))?;
+        if last.bytes == 0 {
+            let start = record::mark(&Mark::Start(self.metadata.clone()))?;
+            self.write(&[(start, None)])?;
+        }
+        Ok(self)
     }
 
     /// Returns whether no vote and no entry was ever stored.
@@ -127,10 +158,7 @@ impl Wal {
 
     fn replay(&mut self, number: u64, last: bool) -> Result<(), WalError> {
         let path = self.path(number);
-        let io = |source| WalError::Io {
-            path: path.clone(),
-            source,
-        };
+        let io = io_error(&path);
         let mut file = OpenOptions::new()
             .read(true)
             .append(true)
@@ -163,22 +191,17 @@ impl Wal {
             }
         };
         if torn && (!last || record::is_damage(&bytes, at)) {
-            return Err(WalError::Damaged { path, at: at as u64 });
+            return Err(WalError::Damaged {
+                path: path.clone(),
+                at: at as u64,
+            });
         }
         if let Some(segment) = self.segments.get_mut(&number) {
             segment.bytes = at as u64;
-            if torn {
-                tracing::warn!(path = %path.display(), at, cut = bytes.len() - at, "an end that was never answered for is cut off");
-                segment.file.set_len(at as u64).map_err(io)?;
-            }
             // The records just read may be only in the page cache, so sync them before relying on them.
             segment.file.sync_all().map_err(io)?;
         }
         self.synced = at as u64;
-        if at == 0 {
-            let start = record::mark(&Mark::Start(self.metadata.clone()))?;
-            self.write(&[(start, None)])?;
-        }
         Ok(())
     }
 
@@ -236,13 +259,16 @@ impl Wal {
     }
 }
 
-fn numbers(dir: &Path) -> io::Result<Vec<u64>> {
-    let mut numbers = Vec::new();
-    for entry in fs::read_dir(dir)? {
-        let name = entry?.file_name();
-        let number = name.to_str().and_then(|name| name.strip_suffix(".wal"));
-        numbers.extend(number.and_then(|digits| u64::from_str_radix(digits, 16).ok()));
+fn io_error(path: &Path) -> impl Fn(io::Error) -> WalError + Copy {
+    move |source| WalError::Io {
+        path: path.to_owned(),
+        source,
     }
+}
+
+fn numbers(dir: &Path) -> io::Result<Vec<u64>> {
+    let number = |name: &String| u64::from_str_radix(name.strip_suffix(".wal")?, 16).ok();
+    let mut numbers: Vec<_> = names_in(dir)?.iter().filter_map(number).collect();
     numbers.sort_unstable();
     Ok(numbers)
 }

@@ -13,7 +13,6 @@ const MS_PER_MINUTE: i64 = 60_000;
 /// One person's admit card. Any text field may be empty, and is then not printed.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct AdmitCard {
     /// The name of the board that holds the exams.
     pub board: String,
@@ -40,7 +39,6 @@ pub struct AdmitCard {
 /// One exam on a card.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct CardExam {
     /// The exam's title as candidates see it.
     pub title: String,
@@ -72,7 +70,6 @@ pub struct CardExam {
 /// The times of one person's sitting. Instants are milliseconds since the Unix epoch.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct CardTimes {
     /// The time by which the candidate must be at the venue. If it is null, none is printed.
     pub report_ms: Option<i64>,

@@ -10,7 +10,6 @@ use super::{Language, phrases};
 /// How the holder of a card reaches the board and its portal. Any text field may be empty, and is then not printed.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct CardContact {
     /// The board's telephone number, or several numbers.
     pub telephone: String,

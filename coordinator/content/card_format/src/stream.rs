@@ -17,7 +17,6 @@ pub(crate) const LINE_BYTES_MAX: usize = 64 * 1024;
 /// How the cards are distributed over output files.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Filing {
     /// All cards go into one file, or into a series of numbered files.
     #[default]
@@ -32,7 +31,6 @@ pub enum Filing {
 /// What all cards of a stream share.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Heading {
     /// The language in which the cards are printed.
     pub language: Language,

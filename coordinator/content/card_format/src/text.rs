@@ -15,7 +15,6 @@ use super::{
 
 /// A labelled value on a card.
 #[derive(Clone, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Fact {
     /// The label, in the card's language.
     pub label: String,
@@ -26,7 +25,6 @@ pub struct Fact {
 /// All text of one card, except the instructions and the signature lines, which are in [`words`]. Facts with an empty
 /// value are omitted from the lists.
 #[derive(Clone, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct CardText {
     /// The board's name; may be empty.
     pub board: String,
@@ -58,7 +56,6 @@ pub struct CardText {
 
 /// The text about one exam on a card.
 #[derive(Clone, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct ExamText {
     /// The exam's title as candidates see it.
     pub title: String,

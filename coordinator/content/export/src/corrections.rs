@@ -14,7 +14,6 @@ use rust_xlsxwriter::XlsxError;
 const WRITINGS_MAX: usize = 8;
 
 /// A workbook of corrections.
-#[non_exhaustive]
 pub struct Corrections {
     /// The `.xlsx` file.
     pub bytes: Vec<u8>,
@@ -26,7 +25,6 @@ pub struct Corrections {
 
 /// Why there is no workbook.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum NoWorkbook {
     /// The file is refused as a whole, so it has no questions to list.
     #[error("{0}")]

@@ -146,7 +146,6 @@ fn question(item: &Item, key: Option<&AnswerKey>, writer: &Writer<'_>) -> String
 }
 
 /// One row of a question, rendered in one language.
-#[non_exhaustive]
 pub struct ShownLine {
     /// The row's label, such as an option's letter. Empty for the passage and the stem.
     pub letter: String,

@@ -55,24 +55,36 @@ fn backups(status: &Status) -> String {
         format!(
             "the backup of machine {id} in {} {}\n",
             crate::output::printable(&backup.folder),
+            with_check(&backup_state(backup), backup)
+        )
+    });
+    let on_own_disk = status.own_disk_backup.iter().map(|backup| {
+        format!(
+            "the machine that answers has no drive for its backup. The one on its own disk, in {}, {}\n",
+            crate::output::printable(&backup.folder),
             backup_state(backup)
         )
     });
-    lines.collect::<Vec<_>>().concat()
+    lines.chain(on_own_disk).collect::<Vec<_>>().concat()
 }
 
 fn backup_state(backup: &BackupStatus) -> String {
-    let state = match (backup.current_at.map(crate::times::shown), backup.lacks()) {
+    match (backup.current_at.map(crate::times::shown), backup.lacks()) {
         (None, _) => "is not complete yet".into(),
         (Some(at), None) => format!("had everything at {at}"),
         (Some(at), Some(lacks)) => format!("is INCOMPLETE: it lacks {lacks}, and had all else at {at}"),
-    };
+    }
+}
+
+fn with_check(state: &str, backup: &BackupStatus) -> String {
     match (backup.checked_at.map(crate::times::shown), backup.checked_by) {
-        (None, _) => state,
+        (None, _) => state.into(),
         (Some(at), None) => format!("{state}; checked at {at}"),
         (Some(at), Some(BackupCheck::TrialRestore)) => format!("{state}; checked by a trial restore at {at}"),
         (Some(at), Some(BackupCheck::Reading)) => {
-            format!("{state}; only read at {at}, because that machine's disk has no room for a trial restore")
+            format!(
+                "{state}; only read at {at}, because that machine could not finish a trial restore, which needs room and memory"
+            )
         }
     }
 }

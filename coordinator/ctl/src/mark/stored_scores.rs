@@ -16,10 +16,10 @@ const COUNT_LATE: &str = "count-late";
 
 #[derive(Debug, Clone, Copy, clap::Args)]
 pub(super) struct SetFlags {
-    /// Of stored scores, the set by this version of the answer key [default: the set that was finished last]
+    /// Export the stored scores that this version of the answer key gave [default: the latest scores]
     #[arg(long, value_name = "VERSION")]
     pub(super) key_version: Option<u16>,
-    /// Of stored scores, the set in which late answers count; with =false, the one in which they do not
+    /// Export the stored scores that count late answers, or with =false those that leave them out
     #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_missing_value = "true")]
     pub(super) count_late: Option<bool>,
 }

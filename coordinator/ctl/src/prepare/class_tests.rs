@@ -21,14 +21,14 @@ use ops_api::{
             AddLatecomers, GetTestAttendance, HideExam, Listing, NewMakeUp, OtherPaper, PlanMakeUp,
             ReplacePaper, StartNow,
         },
-        slips::{ListSlips, RenewSlip},
+        slips::{ListSlips, RenewSlip, RenewSlips},
     },
     publish::{
         class_marks::{ListExplanations, Showing},
         held_marks::ListHeldMarks,
     },
 };
-use protocol::choices::Electives;
+use protocol::{choices::Electives, ids::CandidateId};
 
 pub(crate) use self::arguments::TestCommand;
 use self::arguments::{MakeUpOptions, Settings};
@@ -46,11 +46,13 @@ pub(crate) async fn run(command: TestCommand, client: &Client, output: &Output) 
         TestCommand::Slips { test } => output.show(&client.call(ListSlips { exam: test }).await?, |all| {
             view::slips(all)
         }),
-        TestCommand::RenewSlip { candidate } => {
-            let code = client.call(RenewSlip { candidate }).await?;
-            let code = code.ok_or_else(|| Failure::conflict(format!("candidate {candidate} has no slip")))?;
-            output.show(&code, |code| format!("the new access code is {}", code.0))
+        TestCommand::RenewSlip { candidate: None, all } => {
+            renew_all(all.unwrap_or_default(), client, output).await
         }
+        TestCommand::RenewSlip {
+            candidate: Some(candidate),
+            ..
+        } => renew(candidate, client, output).await,
         TestCommand::Sheet { test, new_code, out } => {
             let made = if new_code {
                 client
@@ -93,10 +95,7 @@ pub(crate) async fn run(command: TestCommand, client: &Client, output: &Output) 
         TestCommand::Decide(options) => held_marks::decide(options, client, output).await,
         TestCommand::MakeUp(options) => make_up(options, client, output).await,
         TestCommand::Set { test, settings } => set(test, settings, client, output).await,
-        TestCommand::Give { test, examiner } => {
-            let body = NewOwner { examiner };
-            output.show(&client.call(GiveTest { exam: test, body }).await?, summary)
-        }
+        TestCommand::Give { test, examiner } => give(test, NewOwner { examiner }, client, output).await,
     }
 }
 
@@ -149,9 +148,63 @@ async fn add(exam: String, list: &Path, client: &Client, output: &Output) -> Res
             body,
         })
         .await?;
+    show_slips(exam, &added, client, output).await
+}
+
+async fn renew(candidate: CandidateId, client: &Client, output: &Output) -> Result<(), Failure> {
+    let code = client.call(RenewSlip { candidate }).await?;
+    let code = code.ok_or_else(|| Failure::conflict(format!("candidate {candidate} has no slip")))?;
+    output.show(&code, |code| format!("the new access code is {}", code.0))
+}
+
+async fn renew_all(exam: String, client: &Client, output: &Output) -> Result<(), Failure> {
+    let renewed = client.call(RenewSlips { exam: exam.clone() }).await?;
+    let all = client.call(ListSlips { exam: exam.clone() }).await?.len();
+    if all > renewed.len() {
+        output.warn(&format!(
+            "only {} of {all} slips are new; the others belong to another examiner, who can still print them",
+            renewed.len()
+        ));
+    }
+    output.note(&format!(
+        "invigilators need their new code too: parikshactl test sheet {exam}"
+    ));
+    show_slips(exam, &renewed, client, output).await
+}
+
+async fn show_slips(
+    exam: String,
+    only: &[CandidateId],
+    client: &Client,
+    output: &Output,
+) -> Result<(), Failure> {
     let mut slips = client.call(ListSlips { exam }).await?;
-    slips.retain(|slip| added.contains(&slip.number));
+    slips.retain(|slip| only.contains(&slip.number));
     output.show(&slips, |slips| view::slips(slips))
+}
+
+async fn give(exam: String, body: NewOwner, client: &Client, output: &Output) -> Result<(), Failure> {
+    let decided = client
+        .call(GiveTest {
+            exam: exam.clone(),
+            body,
+        })
+        .await?;
+    output.show(&decided, summary)?;
+    offer_new_codes(exam, client, output).await
+}
+
+async fn offer_new_codes(exam: String, client: &Client, output: &Output) -> Result<(), Failure> {
+    let found = client
+        .call(ListTests {
+            exam: Some(exam),
+            skip: None,
+        })
+        .await?;
+    if let Some(offer) = found.tests.first().and_then(view::offer_of_new_codes) {
+        output.warn(&offer);
+    }
+    Ok(())
 }
 
 async fn make_up(options: MakeUpOptions, client: &Client, output: &Output) -> Result<(), Failure> {
@@ -199,6 +252,7 @@ async fn set(exam: String, settings: Settings, client: &Client, output: &Output)
                 })
                 .await?,
         );
+        offer_new_codes(exam.clone(), client, output).await?;
     }
     if let Some(is_hidden) = settings.hidden {
         client

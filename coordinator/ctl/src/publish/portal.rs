@@ -10,14 +10,22 @@ mod view;
 use std::time::Duration;
 
 use ops_api::publish::portal::{
-    GetSchedule, InvitePortal, ListPortals, NewPortal, NewTiming, PortalAddress, PortalRow, RemovePortal,
-    SchedulePublication, ScheduledPublication,
+    ApprovePortalLinks, GetSchedule, InvitePortal, LinkAddresses, ListPortalLinks, ListPortals, NewPortal,
+    NewTiming, PortalAddress, PortalRow, RemovePortal, SchedulePublication, ScheduledPublication,
 };
 use tokio::time::{Instant, sleep};
 
 pub(crate) use self::arguments::PortalCommand;
 use self::arguments::{InviteOptions, ScheduleOptions};
-use crate::{client::Client, dry_run, failure::Failure, files, output::Output, prepare::board, times};
+use crate::{
+    client::Client,
+    dry_run,
+    failure::Failure,
+    files,
+    output::Output,
+    prepare::{board, release::summary},
+    times,
+};
 
 const LOOK_EVERY: Duration = Duration::from_millis(250);
 const TIMEOUT_SECONDS: u32 = 600;
@@ -35,6 +43,13 @@ pub(crate) async fn run(command: PortalCommand, client: &Client, output: &Output
         PortalCommand::Status { wait, timeout } => {
             let timeout = Duration::from_secs(timeout.unwrap_or(TIMEOUT_SECONDS).into());
             status(wait.then_some(timeout), client, output).await
+        }
+        PortalCommand::Links { approve } if approve.is_empty() => {
+            output.show(&client.call(ListPortalLinks {}).await?, |all| view::links(all))
+        }
+        PortalCommand::Links { approve } => {
+            let body = LinkAddresses { urls: approve };
+            output.show(&client.call(ApprovePortalLinks { body }).await?, summary)
         }
         PortalCommand::Schedule(options) => {
             if let Some(number) = options.number {

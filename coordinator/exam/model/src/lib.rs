@@ -32,7 +32,7 @@ pub use corrections::Corrections;
 pub use debarment::Debarment;
 pub use hold::{Hold, StandingOrders};
 pub use meaning::{Meaning, Topic, fold};
-pub use person::{Likeness, PersonKey};
+pub use person::{Likeness, PersonKey, is_known_as};
 pub use registration::{DISABILITY_PERMILLE, Details, Patch, Registration};
 pub use shift::{Shift, Stay};
 pub use stage::Stage;

@@ -1,8 +1,12 @@
-//! Recognises a person under another number, by the words of their name and their date of birth.
+//! Recognises a person by the words of their name and their date of birth.
 //!
-//! Namesakes exist, so a match is only ever a warning. Nothing here is stored or decides a command, so the rule may change.
+//! Namesakes exist, so a match under another number is only ever a warning. Nothing here is stored or decides a command,
+//! so the rules may change.
 
-use std::{borrow::Cow, collections::HashMap};
+use std::{
+    borrow::Cow,
+    collections::{BTreeSet, HashMap},
+};
 
 use crate::Registration;
 
@@ -98,6 +102,34 @@ impl Likeness {
     }
 }
 
+/// Returns whether a list's name and date of birth contradict nothing that is `known` about a candidate number, which are
+/// pairs of a name and a date of birth. Any date may be empty.
+///
+/// A known name must have the same words. One name may lack some of the other's words if it keeps two, and either those are
+/// initials or the date of birth is the same.
+pub fn is_known_as<'a, I>((name, born): (&str, &str), known: impl Fn() -> I) -> bool
+where
+    I: Iterator<Item = (&'a str, &'a str)>,
+{
+    let words_of = |name: &str| -> BTreeSet<_> {
+        let word = |text: &str| (hash(text), text.chars().count() == 1);
+        spelt_words(&comparable(name)).map(word).collect()
+    };
+    let own = words_of(name);
+    let has_name = |(name, date): (&str, &str)| {
+        let other = words_of(name);
+        let shared = own.intersection(&other).count();
+        let is_shortened = shared >= 2 && shared == own.len().min(other.len());
+        let lacks_initials = own
+            .symmetric_difference(&other)
+            .all(|(_, is_initial)| *is_initial);
+        own == other || (is_shortened && (lacks_initials || (!born.is_empty() && date == born)))
+    };
+    let dates = || known().map(|(_, date)| date);
+    known().any(has_name)
+        && (born.is_empty() || dates().any(|date| date == born) || dates().all(str::is_empty))
+}
+
 /// Normalises a name by the rule for typed answers, so that names which look the same compare equal.
 fn comparable(name: &str) -> Cow<'_, str> {
     if name.is_ascii() {
@@ -108,9 +140,12 @@ fn comparable(name: &str) -> Cow<'_, str> {
 }
 
 fn words(name: &str) -> impl Iterator<Item = u64> {
+    spelt_words(name).map(hash)
+}
+
+fn spelt_words(name: &str) -> impl Iterator<Item = &str> {
     name.split(|letter: char| letter.is_whitespace() || matches!(letter, '.' | ',' | '-'))
         .filter(|word| !word.is_empty() && !TITLES.iter().any(|title| title.eq_ignore_ascii_case(word)))
-        .map(hash)
 }
 
 /// Hashes a word with FNV-1a, ignoring case and apostrophes. The bits are then mixed, because the hashes of a name's
@@ -131,6 +166,25 @@ mod tests {
     use super::*;
 
     const BORN: &str = "1988-05-06";
+
+    #[test]
+    fn a_list_means_a_known_person_only_if_neither_name_nor_date_contradicts() {
+        let known = [("KALE ASHA SURESH", BORN), ("Asha Suresh Kale", "")];
+        for (listed, expected) in [
+            (("Smt. Asha Suresh Kale", BORN), true),
+            (("Asha Suresh Kale", ""), true),
+            (("Asha Kale", BORN), true),
+            (("Asha Kale", ""), false),
+            (("Asha Suresh R. Kale", ""), true),
+            (("Kale", BORN), false),
+            (("Usha Suresh Kale", BORN), false),
+            (("Ganesh Pawar", BORN), false),
+            (("Asha Suresh Kale", "1999-09-09"), false),
+        ] {
+            assert_eq!(is_known_as(listed, || known.into_iter()), expected, "{listed:?}");
+        }
+        assert!(is_known_as(("Om Patil", BORN), || [("Patil Om", "")].into_iter()));
+    }
 
     #[test]
     fn order_case_and_titles_do_not_count_but_every_word_and_the_date_do() {

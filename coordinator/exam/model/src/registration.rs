@@ -192,19 +192,8 @@ impl Registration {
             || self.extra_permille > held.extra_permille
     }
 
-    /// Returns whether this cannot be the person with that `name` and `date_of_birth`. Names are spelt in many ways and
-    /// change on marriage, so only clear contradictions count.
-    pub fn contradicts(&self, name: &str, date_of_birth: &str) -> bool {
-        let (own, other) = (words(&self.name), words(name));
-        match (self.details.date_of_birth.as_str(), date_of_birth) {
-            ("", _) | (_, "") => own.is_disjoint(&other),
-            (own_date, other_date) => own_date != other_date && own != other,
-        }
-    }
-
-    /// Returns whether `name` and `date_of_birth` clearly belong to this person: the name has the same words in any
-    /// order, or the date is the same. Reusing a candidate number from a closed exam requires this, because the
-    /// portal's records are tied to the number.
+    /// Returns whether `name` or `date_of_birth` is this person's. The name may have its words in any order. This checks
+    /// what somebody has entered about one person; a list needs [`crate::is_known_as`].
     pub fn confirms(&self, name: &str, date_of_birth: &str) -> bool {
         words(&self.name) == words(name)
             || (!date_of_birth.is_empty() && self.details.date_of_birth == date_of_birth)
@@ -299,17 +288,12 @@ mod tests {
     }
 
     #[test]
-    fn another_spelling_or_a_married_name_is_the_same_person() {
+    fn the_name_or_the_date_of_birth_confirms_a_person() {
         let mut asha = Registration {
             name: "KALE ASHA SURESH".into(),
             ..Registration::default()
         };
-        assert!(!asha.contradicts("Asha Kaale", "1980-01-31"));
-        assert!(asha.contradicts("Om Patil", ""));
         asha.details.date_of_birth = "1980-01-31".into();
-        assert!(!asha.contradicts("आशा काळे", "1980-01-31"));
-        assert!(!asha.contradicts("Asha Suresh Kale", "1980-01-13"));
-        assert!(asha.contradicts("KALE OM SURESH", "1991-05-02"));
         assert!(asha.confirms("Asha Suresh Kale", "") && asha.confirms("Asha Patil", "1980-01-31"));
         assert!(!asha.confirms("Om Kale", "") && !asha.confirms("Asha Kaale", "1980-01-13"));
     }

@@ -29,6 +29,9 @@ pub struct Board {
     pub exam_servers: BTreeMap<String, Vec<String>>,
     /// The address of the only portal that accepts objections. The other portals send candidates there.
     pub objections_url: Option<String>,
+    /// Whether the other portals must not link to `objections_url`, because officers have not approved it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub hides_objections_url: bool,
     /// Whether the centre can process objections about a candidate's own answer sheet while a provisional key is open
     /// to objections. A centre of 0.5.0 cannot, and omits this field.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]

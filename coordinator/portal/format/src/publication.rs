@@ -243,8 +243,8 @@ impl PublicationFile {
         self.file.section(&paper_section(name)).ok()
     }
 
-    /// Decrypts the candidate's record. Returns `None` if there is none, or `key` is wrong. Signing in consists of
-    /// opening a record successfully.
+    /// Decrypts the candidate's record. Returns `None` if there is none, or `key` is wrong, and fails if it is damaged.
+    /// Signing in consists of opening a record successfully.
     pub fn record(&self, key: &RecordKey, candidate: CandidateId) -> Result<Option<Record>, Error> {
         self.open_row(&self.records, candidate.0, key)
     }
@@ -252,11 +252,6 @@ impl PublicationFile {
     /// Decrypts the record of a certificate's holder. Returns `None` if there is none, or the check code is wrong.
     pub fn certificate(&self, keys: &PortalKeys, id: &CertificateId) -> Result<Option<Record>, Error> {
         self.open_row(&self.certificates, id.serial, &id.key(keys))
-    }
-
-    /// Returns whether a certificate with this number exists, ignoring the check code.
-    pub fn has_certificate(&self, id: &CertificateId) -> Result<bool, Error> {
-        Ok(self.certificates.get(&self.file, id.serial)?.is_some())
     }
 
     /// Builds the same proof file that [`results::candidate_file::make`] produces at the centre. `keys` come from

@@ -3,12 +3,16 @@
 //! ```text
 //! the sections | the trailer as a line of JSON | a signed note over that line | u32: bytes of line and note | "PKP" | format
 //! ```
+//!
+//! The last section has a checksum of each block of the others, and every read is checked against it. Otherwise a
+//! reader could not tell a damaged record from a wrong access code, or a damaged index from a missing record.
 
 use std::{
     collections::BTreeMap,
     fs::File,
     io::{self, Write},
     os::unix::fs::FileExt as _,
+    sync::atomic::{AtomicBool, Ordering::Relaxed},
 };
 
 use exams::tlog::{self, BoardKey, Checkpoint, Tree};
@@ -27,6 +31,9 @@ const TRAILER_BYTES_MAX: u64 = 256 * 1024;
 /// The maximum number of bytes that one read loads into memory.
 const READ_BYTES_MAX: u64 = 256 << 20;
 const CHUNK_BYTES: u64 = 1 << 20;
+const CHECKSUMS: &str = "checksums";
+const BLOCK_BYTES: u64 = 4096;
+const CHECKSUM_BYTES: u64 = 8;
 
 /// When a file's content last changed at the centre, in milliseconds since the Unix epoch. A portal never goes back to
 /// a lower revision.
@@ -54,14 +61,32 @@ pub(crate) struct Writer<W> {
     hasher: blake3::Hasher,
     sections: BTreeMap<String, Span>,
     section_start: u64,
+    /// The bytes of the block that is not full yet.
+    block: Vec<u8>,
+    checksums: Vec<u8>,
 }
 
-/// An open file whose trailer has a valid signature from the board. Only [`Self::check_whole`] verifies the sections
-/// against the trailer's hash.
+/// An open file whose trailer has a valid signature from the board. Reads notice a disk's faults, but only
+/// [`Self::check_whole`] verifies the sections against the signed hash.
 #[derive(Debug)]
 pub struct SignedFile {
     file: File,
     trailer: Trailer,
+    checksums: Checksums,
+    has_failed_read: AtomicBool,
+}
+
+#[derive(Debug)]
+enum Checksums {
+    Stored(Span),
+    /// Files of versions before 0.9.0 have no checksums, so they are read whole when they are opened.
+    Computed(Vec<u8>),
+}
+
+/// Returns the checksum of each block of `bytes`. The last block may be shorter.
+fn checksums_of(bytes: &[u8]) -> impl Iterator<Item = u8> {
+    let blocks = bytes.chunks(BLOCK_BYTES as usize);
+    blocks.flat_map(|block| Hash::blake3(block).0.into_iter().take(CHECKSUM_BYTES as usize))
 }
 
 impl Trailer {
@@ -88,6 +113,8 @@ impl<W: Write> Writer<W> {
             hasher: blake3::Hasher::new(),
             sections: BTreeMap::new(),
             section_start: 0,
+            block: Vec::new(),
+            checksums: Vec::new(),
         }
     }
 
@@ -97,6 +124,10 @@ impl<W: Write> Writer<W> {
 
     pub(crate) fn write(&mut self, bytes: &[u8]) -> io::Result<()> {
         self.hasher.update(bytes);
+        self.block.extend_from_slice(bytes);
+        let full = self.block.len() - self.block.len() % BLOCK_BYTES as usize;
+        self.checksums
+            .extend(checksums_of(self.block.drain(..full).as_slice()));
         self.out.write_all(bytes)
     }
 
@@ -120,6 +151,10 @@ impl<W: Write> Writer<W> {
     }
 
     pub(crate) fn finish(mut self, name: FileName, revision: Revision, key: &BoardKey) -> Result<(), Error> {
+        let mut checksums = std::mem::take(&mut self.checksums);
+        checksums.extend(checksums_of(&self.block));
+        self.write(&checksums)?;
+        self.end_section(CHECKSUMS);
         let trailer = Trailer {
             name,
             revision,
@@ -180,7 +215,19 @@ impl SignedFile {
             .sections
             .values()
             .try_for_each(|span| trailer.check_bounds(*span))?;
-        Ok(Self { file, trailer })
+        let stored = trailer.sections.get(CHECKSUMS).copied();
+        let mut opened = Self {
+            file,
+            trailer,
+            checksums: stored.map_or(Checksums::Computed(Vec::new()), Checksums::Stored),
+            has_failed_read: AtomicBool::new(false),
+        };
+        if stored.is_none() {
+            let mut computed = Vec::new();
+            opened.read_whole(|chunk| computed.extend(checksums_of(chunk)))?;
+            opened.checksums = Checksums::Computed(computed);
+        }
+        Ok(opened)
     }
 
     /// Returns the name that was signed, regardless of the file's name on disk.
@@ -195,12 +242,15 @@ impl SignedFile {
 
     /// Reads every byte, a chunk at a time, and compares the hash with the signed one.
     pub fn check_whole(&self) -> Result<(), Error> {
+        self.read_whole(|_| ())
+    }
+
+    fn read_whole(&self, mut each: impl FnMut(&[u8])) -> Result<(), Error> {
         let mut hasher = blake3::Hasher::new();
-        for chunk in self.chunks(Span {
-            offset: 0,
-            bytes: self.trailer.bytes,
-        }) {
-            hasher.update(&chunk?);
+        for offset in (0..self.trailer.bytes).step_by(CHUNK_BYTES as usize) {
+            let chunk = self.read_unchecked(offset, CHUNK_BYTES.min(self.trailer.bytes - offset))?;
+            hasher.update(&chunk);
+            each(&chunk);
         }
         if hasher.finalize() == self.trailer.blake3.0 {
             return Ok(());
@@ -208,14 +258,48 @@ impl SignedFile {
         Err(Error::damaged("its content is not what was signed"))
     }
 
-    /// Reads the bytes in `span`. Fails if it is out of bounds or too large.
+    /// Reads the bytes in `span`. Fails if it is out of bounds or too large, or lies in a damaged block.
     pub fn read(&self, span: Span) -> Result<Vec<u8>, Error> {
-        self.trailer.check_bounds(span)?;
+        self.read_blocks(span)
+            .inspect_err(|_| self.has_failed_read.store(true, Relaxed))
+    }
+
+    /// Returns whether a read has failed since the last call.
+    pub fn take_failed_read(&self) -> bool {
+        self.has_failed_read.swap(false, Relaxed)
+    }
+
+    fn read_blocks(&self, span: Span) -> Result<Vec<u8>, Error> {
+        let covered = match self.checksums {
+            Checksums::Stored(section) => section.offset,
+            Checksums::Computed(_) => self.trailer.bytes,
+        };
+        let end = span.offset.saturating_add(span.bytes);
+        if end > covered {
+            return Err(Error::damaged("a place in it is out of bounds"));
+        }
         if span.bytes > READ_BYTES_MAX {
             return Err(Error::damaged("a part of it is too long"));
         }
-        let mut bytes = vec![0; span.bytes as usize];
-        self.file.read_exact_at(&mut bytes, span.offset)?;
+        let (first, after) = (span.offset / BLOCK_BYTES, end.div_ceil(BLOCK_BYTES));
+        let start = first * BLOCK_BYTES;
+        let mut bytes = self.read_unchecked(start, covered.min(after * BLOCK_BYTES) - start)?;
+        let (from, to) = (first * CHECKSUM_BYTES, after * CHECKSUM_BYTES);
+        let expected = match &self.checksums {
+            Checksums::Stored(section) => self.read_unchecked(section.offset + from, to - from)?,
+            Checksums::Computed(all) => all[from as usize..to as usize].to_vec(),
+        };
+        if !checksums_of(&bytes).eq(expected) {
+            return Err(Error::damaged("its content is not what was signed"));
+        }
+        bytes.truncate((end - start) as usize);
+        bytes.drain(..(span.offset - start) as usize);
+        Ok(bytes)
+    }
+
+    fn read_unchecked(&self, offset: u64, length: u64) -> io::Result<Vec<u8>> {
+        let mut bytes = vec![0; length as usize];
+        self.file.read_exact_at(&mut bytes, offset)?;
         Ok(bytes)
     }
 

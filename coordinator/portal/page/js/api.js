@@ -59,9 +59,10 @@
  * }} MyObjection
  * @typedef {{
  *   exam: string, title: string, person: Person, publication: Heading, result: MyResult | null, has_sheet: boolean, cancellation: string,
- *   objecting: "open" | "elsewhere" | "closed", objections: MyObjection[], objections_url: string | null,
+ *   objecting: "open" | "elsewhere" | "closed", objections: MyObjection[], objections_url: string | null, may_lack_others?: boolean,
  *   takes_sheet_objections: boolean, ended_early: {stage: Stage, announced: number, ended_at: number} | null,
  *   hold: {status: Status, reason: string} | null, orders: OwnOrder[], is_test?: boolean, is_marks_only?: boolean,
+ *   hides_ranks?: boolean,
  * }} MyExam
  */
 
@@ -84,7 +85,7 @@
  * @typedef {{
  *   status: CertificateStatus, name: string, former_names: string[], mothers_name: string, board: string, title: string, marks: OutOf | null,
  *   publication: Heading, root: string, particulars: Particulars | null, declared_at: number | null, changed_at: number | null,
- *   earlier: EarlierCertificate[], lists: {stage: Stage, live_at: number, root: string}[], checked_at: number, zone: string,
+ *   earlier: EarlierCertificate[], lists: {stage: Stage, live_at: number, root: string}[], checked_at: number, offsets: string,
  * }} CertificateCheck
  * @typedef {{elective: string, sections: {name: string, titles: Record<string, string>}[]}} Subject
  * @typedef {{

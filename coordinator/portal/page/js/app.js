@@ -1,4 +1,5 @@
 // The portal's page: shows the screen that the address names, in the language that was chosen.
+import { watchSignIns } from "../../../../node/web/js/device/last_sign_in.js";
 import { directionOf } from "../../../../node/web/js/direction.js";
 import { button, h } from "../../../../node/web/js/dom.js";
 import { wait } from "../../../../node/web/js/waiting.js";
@@ -130,7 +131,17 @@ function showProblem(view, error) {
   );
 }
 
+/** Forgets a session that another page has ended, and the address, which may name that person's exam. */
+function leaveIfOver() {
+  if (!shell.visit.isOver) return;
+  shell.visit.signOut();
+  history.replaceState(null, "", location.pathname + location.search);
+  if (shown) redraw();
+}
+
 async function start() {
+  leaveIfOver();
+  watchSignIns(leaveIfOver);
   // On one PC, the exam page hands its language over.
   const handed = /^\?lang=(\w+)$/u.exec(location.search)?.[1];
   if (handed) {

@@ -31,8 +31,16 @@ export async function showExams(view) {
       && badge(TONES[result.status], say(result.is_being_checked ? "test.checked" : `status.${result.status}`)),
   ]);
   return view.show(
-    h("h1", {}, say("exam.mine")), h("p", { class: "lead" }, h("bdi", {}, exams[0]?.person.name)), exams.map(line), districts(view), news(view));
+    h("h1", {}, say("exam.mine")), h("p", { class: "lead" }, h("bdi", {}, exams[0]?.person.name)), faultOf(view, exams[0]),
+    exams.map(line), districts(view), news(view));
 }
+
+/**
+ * Without this, an older exam would be taken for the newest.
+ * @param {View} view
+ * @param {MyExam} [exam]
+ */
+const faultOf = ({ say }, exam) => exam?.may_lack_others && h("p", { class: "error", "data-fault": true }, say("exam.mayLack"));
 
 /**
  * @param {View} view
@@ -46,6 +54,7 @@ export async function showExam(view, name) {
     (await view.exams()).length > 1 && back([], say("exam.mine")),
     h("h1", {}, h("bdi", {}, exam.title)),
     h("p", { class: "lead" }, h("bdi", {}, exam.person.name), " · ", h("bdi", {}, String(exam.person.number))),
+    faultOf(view, exam),
     isProvisional && provisionalOf(view, exam),
     exam.result && resultOf(view, exam, exam.result),
     !isProvisional && exam.has_sheet && way("sheet", ["sheet", name], say("sheet.title")),
@@ -55,7 +64,8 @@ export async function showExam(view, name) {
     exam.is_marks_only
       ? !exam.result?.is_being_checked && h("p", { class: "hint" }, say("test.marksOnly"))
       : exam.result && way("statement", ["statement", name], say("statement.title")),
-    h("div", { class: "more no-print" }, folded("person", say("exam.details"), personOf(view, exam)), !exam.is_marks_only && proofOf(view, exam)),
+    h("div", { class: "more no-print" }, folded("person", say("exam.details"), personOf(view, exam)),
+      !exam.is_marks_only && !exam.hides_ranks && proofOf(view, exam)),
     districts(view), news(view),
   );
 }

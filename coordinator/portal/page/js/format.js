@@ -1,5 +1,5 @@
 // Times and numbers as people read them: in the installation's time zone whatever the phone's is, and in Latin digits, as on the exam page.
-import { INDIA, timeZone, zoneLabel } from "../../../../node/web/js/zone.js";
+import { isIndia, wallClock, zoneLabel } from "../../../../node/web/js/zone.js";
 
 /**
  * How each language says a time, and its parts of the day by their first hour. Browsers write "pm" in all of them.
@@ -16,10 +16,10 @@ const CLOCKS = {
 /**
  * @param {number} ms
  * @param {string} language
- * @param {string} [zone] the installation's, unless it is given
+ * @param {string} [offsets] those of the installation's zone, unless they are given
  */
-export const dayOf = (ms, language, zone) =>
-  new Intl.DateTimeFormat([`${language}-IN-u-nu-latn`, "en-IN"], { timeZone: timeZone(zone), day: "numeric", month: "long", year: "numeric" }).format(ms);
+export const dayOf = (ms, language, offsets) =>
+  wallClock(ms, offsets).toLocaleDateString([`${language}-IN-u-nu-latn`, "en-IN"], { timeZone: "UTC", day: "numeric", month: "long", year: "numeric" });
 
 /**
  * @param {number} ms
@@ -27,11 +27,11 @@ export const dayOf = (ms, language, zone) =>
  */
 export function timeOf(ms, language) {
   const { pattern, india, parts } = CLOCKS[language] ?? CLOCKS.en;
-  const [hours, minutes] = new Date(ms).toLocaleTimeString("en-GB", { timeZone: timeZone() }).split(":");
+  const [hours, minutes] = wallClock(ms).toLocaleTimeString("en-GB", { timeZone: "UTC" }).split(":");
   const hour = Number(hours);
   const part = parts[Math.max(...Object.keys(parts).map(Number).filter((first) => first <= hour))];
   const clock = `${hour % 12 || 12}:${minutes}`;
-  const zone = timeZone() === INDIA ? india : ` ${zoneLabel()}`;
+  const zone = isIndia() ? india : ` ${zoneLabel()}`;
   return pattern.replace("{day}", dayOf(ms, language)).replace("{part}", part).replace("{clock}", clock) + zone;
 }
 

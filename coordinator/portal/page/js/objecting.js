@@ -39,6 +39,7 @@ export function closingOf({ say, language }, { objecting, publication: { objecti
     until !== null && h("p", { class: isOpen ? "notice" : "hint", "data-objecting": objecting },
       say(isOpen ? "object.until" : "object.closed", { time: timeOf(until, language) })),
     url && /^https?:\/\//u.test(url) && h("a", { class: "button", href: url, "data-do": "elsewhere" }, say("object.elsewhere")),
+    !url && objecting === "elsewhere" && h("p", {}, say("object.askWhere")),
   ];
 }
 

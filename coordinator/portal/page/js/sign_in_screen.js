@@ -31,7 +31,7 @@ export function showSignIn(view, notice) {
     const problem = codeProblem(code);
     if (problem) return tell(say(problem), secret);
     try {
-      visit.signIn({ number, code }, await view.ask("me", { who: { number, code } }));
+      await visit.signIn({ number, code }, await view.ask("me", { who: { number, code } }));
     } catch (error) {
       help.hidden = false;
       const toExam = districtsOf(visit.lastBoard).length > 0 ? `${say("districts.above")} ` : "";

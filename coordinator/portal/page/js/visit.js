@@ -1,4 +1,5 @@
 // Who is signed in at this tab, and the replies that need not be asked for again. Replies stay in memory only.
+import { isEnded, noteSignIn, noteSignOut } from "../../../../node/web/js/device/last_sign_in.js";
 import { isRefused, request } from "./requests.js";
 import { forgetAll, keep, kept } from "./storage.js";
 
@@ -6,7 +7,7 @@ import { forgetAll, keep, kept } from "./storage.js";
 export const FRESH_MS = 60_000;
 
 export class Visit {
-  /** @type {{number: number, code: string} | null} */
+  /** @type {{number: number, code: string, signIn?: import("../../../../node/web/js/device/last_sign_in.js").SignInNote} | null} */
   who = kept("who");
   /** @type {Map<string, {value: any, at: number}>} */
   #replies = new Map();
@@ -39,14 +40,21 @@ export class Visit {
    * @param {{number: number, code: string}} who
    * @param {import("./api.js").MyExam[]} exams
    */
-  signIn(who, exams) {
-    this.who = who;
-    keep("who", who);
+  async signIn(who, exams) {
+    this.who = { ...who, signIn: await noteSignIn(who.number, who.code) };
+    keep("who", this.who);
     this.#replies.set("me", { value: exams, at: Date.now() });
+  }
+
+  /** Whether a sign-in or sign-out on another page has ended this session. */
+  get isOver() {
+    return this.who !== null && isEnded(this.who);
   }
 
   /** Drafts go too. */
   signOut() {
+    // If another person's sign-in ended this one, theirs goes on.
+    if (this.who && !this.isOver) noteSignOut();
     this.who = null;
     this.#replies = new Map();
     forgetAll();

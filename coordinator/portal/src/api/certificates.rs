@@ -78,4 +78,7 @@ pub struct CertificateCheck {
     /// The IANA time zone of the certificate's dates: the one in force at `declared_at`.
     #[serde(default)]
     pub zone: String,
+    /// That zone's offsets from `declared_at` on, as in the header `Pariksha-Offsets`.
+    #[serde(default)]
+    pub offsets: String,
 }

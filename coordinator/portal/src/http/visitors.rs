@@ -21,7 +21,7 @@ use crate::{
     api::{EVIDENCE_CHUNK_BYTES, Refusal},
     error::Error,
     guessing::Visitor,
-    library::Coding,
+    library::{Coding, Exam},
     service::{Credentials, Portal, Subject},
     views::{SignedIn, Snapshot},
 };
@@ -135,7 +135,13 @@ fn publication(
     coding: Coding,
 ) -> Result<Reply, Error> {
     let live = snapshot.live(exam, number)?;
+    let exams = &snapshot.catalogue.exams;
+    let hides_ranks = exams.get(exam).is_some_and(Exam::hides_ranks);
     Ok(match part {
+        // Both say how many passed, and the summary also how the marks are spread.
+        PublicationPart::Summary | PublicationPart::Proof if hides_ranks => {
+            return Err(Refusal::NotFound.into());
+        }
         PublicationPart::Summary => reply::json(&snapshot.publication(exam, number)?, coding),
         PublicationPart::Proof => reply::download(names::PROOF, live.file.head.proof.clone()),
         PublicationPart::Keys(paper) => reply::json(&snapshot.keys(live, paper, medium)?, coding),

@@ -8,12 +8,13 @@ use std::{
 
 use exams::{Stage, portal::Timing};
 use portal_format::{
-    FileName, board::Board, codes::Codes, marks::MarksFile, publication::PublicationFile, schedule::Schedule,
-    signed_file::Revision,
+    ExamFile, FileName, board::Board, codes::Codes, marks::MarksFile, publication::PublicationFile,
+    schedule::Schedule, signed_file::Revision,
 };
 use protocol::time::Instant;
 
 use super::{contents::Contents, opened::Opened};
+use crate::error::Error;
 
 /// An immutable snapshot of all stored files.
 #[derive(Default)]
@@ -24,7 +25,7 @@ pub(crate) struct Catalogue {
     pub(crate) exams: BTreeMap<String, Exam>,
     /// The revisions of the intact files, which the centre need not send again.
     pub(crate) sound: BTreeMap<FileName, Revision>,
-    /// The files that cannot be opened, or that `doctor` has marked as damaged.
+    /// The files that cannot be opened, or that a request or `doctor` has found damaged.
     pub(crate) damaged: BTreeSet<FileName>,
     /// Cached keys and papers. Each catalogue starts with empty caches, so that no data outlives the damaged file that
     /// it was read from.
@@ -38,6 +39,8 @@ pub(crate) struct Exam {
     pub(crate) schedule: Option<Arc<Schedule>>,
     /// Only a test has this file.
     pub(crate) marks: Option<Arc<MarksFile>>,
+    /// Whether the codes or the schedule are stored, but cannot be opened.
+    is_unreadable: bool,
     pub(super) publications: BTreeMap<u32, Arc<PublicationFile>>,
 }
 
@@ -59,6 +62,9 @@ impl Catalogue {
 
     pub(super) fn add(&mut self, name: &FileName, opened: Option<&Opened>) {
         let Some(opened) = opened else {
+            if let FileName::Exam(exam, ExamFile::Codes | ExamFile::Schedule) = name {
+                self.exam_mut(exam).is_unreadable = true;
+            }
             return self.distrust(name);
         };
         self.sound.insert(name.clone(), opened.file().revision());
@@ -90,6 +96,11 @@ impl Catalogue {
 }
 
 impl Exam {
+    /// Whether this is a test whose candidates must not learn their rank, or how the others did.
+    pub(crate) fn hides_ranks(&self) -> bool {
+        self.marks.as_ref().is_some_and(|test| !test.head.shows_rank)
+    }
+
     /// Returns the publications that are live at `now`, newest first.
     pub(crate) fn live(&self, now: Instant) -> impl DoubleEndedIterator<Item = Live<'_>> {
         let due = move || self.scheduled().filter(move |(_, timing)| timing.live_at <= now);
@@ -99,6 +110,17 @@ impl Exam {
             let timing = timing.ended_by(later.map(|(_, next)| next.live_at).min());
             Live { file, timing }
         })
+    }
+
+    /// Fails unless [`Self::live`] has every publication after the one numbered `after` that should be live at `now`.
+    pub(crate) fn require_live_after(&self, after: u32, now: Instant) -> Result<(), Error> {
+        let rounds = self.schedule.iter().flat_map(|one| &one.rounds);
+        let mut due = rounds.filter(|(number, round)| **number > after && round.timing.live_at <= now);
+        let is_lost = |number| self.codes.is_none() || !self.publications.contains_key(number);
+        if self.is_unreadable || due.any(|(number, _)| is_lost(number)) {
+            return Err(Error::Content("file"));
+        }
+        Ok(())
     }
 
     /// Returns the title and the go-live time of the next scheduled publication.

@@ -2,7 +2,7 @@
 //! from the numbers that the codes files have unencrypted. It is built at the start, and after `import` or `doctor`.
 
 use std::{
-    collections::{BTreeMap, HashMap},
+    collections::{BTreeMap, BTreeSet, HashMap},
     io,
     ops::Bound,
     sync::{Arc, Mutex},
@@ -12,7 +12,7 @@ use portal_format::{
     signed_file::Revision,
     wire::{TESTS_PER_PAGE, TestPage, TestsStatus},
 };
-use protocol::ids::CandidateId;
+use protocol::{ids::CandidateId, time::Instant};
 
 use super::{Catalogue, Library, TestShelf};
 use crate::lock::lock;
@@ -32,6 +32,8 @@ struct Entries {
     /// The revisions of the tests whose files are intact.
     revisions: BTreeMap<Arc<str>, Revision>,
     by_candidate: HashMap<CandidateId, Vec<Arc<str>>>,
+    /// The tests whose list of candidates cannot be read. Anybody may be in them.
+    unreadable: BTreeSet<String>,
 }
 
 impl TestIndex {
@@ -58,6 +60,26 @@ impl TestIndex {
     pub(crate) fn note(&self, exam: &str, library: &Library) {
         let _changing = lock(&self.seen);
         lock(&self.entries).add(exam, &library.catalogue());
+    }
+
+    /// Verifies a test that counts as intact. If it is not, a new epoch begins, in which the centre finds it missing.
+    pub(crate) fn check(&self, exam: &str) -> io::Result<()> {
+        let is_intact = || lock(&self.entries).revisions.contains_key(exam);
+        if !is_intact() {
+            return Ok(());
+        }
+        let library = self.shelf.library(exam)?;
+        library.check_all();
+        library.refresh()?;
+        self.note(exam, &library);
+        if !is_intact() {
+            self.shelf.announce_change()?;
+        }
+        Ok(())
+    }
+
+    pub(crate) fn has_unreadable(&self) -> bool {
+        !lock(&self.entries).unreadable.is_empty()
     }
 
     pub(crate) fn tests_of(&self, candidate: CandidateId) -> Vec<Arc<str>> {
@@ -93,7 +115,10 @@ impl Entries {
         for exam in shelf.names()? {
             match shelf.library(&exam) {
                 Ok(library) => entries.add(&exam, &library.catalogue()),
-                Err(error) => tracing::error!(exam, %error, "a test's folder cannot be read"),
+                Err(error) => {
+                    tracing::error!(exam, %error, "a test's folder cannot be read");
+                    entries.unreadable.insert(exam);
+                }
             }
         }
         Ok(entries)
@@ -102,11 +127,14 @@ impl Entries {
     /// Adds a test once it has its marks file, which the centre sends last.
     fn add(&mut self, exam: &str, catalogue: &Catalogue) {
         self.revisions.remove(exam);
+        self.unreadable.remove(exam);
         let files = catalogue.exams.get(exam);
-        let Some((codes, marks)) = files.and_then(|one| one.codes.as_ref().zip(one.marks.as_ref())) else {
+        let marks = files.and_then(|one| one.marks.as_ref());
+        if marks.is_none() && catalogue.damaged.is_empty() {
             return;
-        };
-        let Ok(candidates) = codes.candidates() else {
+        }
+        let Some(candidates) = files.and_then(|one| one.codes.as_ref()?.candidates().ok()) else {
+            self.unreadable.insert(exam.into());
             return;
         };
         let name = Arc::<str>::from(exam);
@@ -116,7 +144,8 @@ impl Entries {
                 own.push(name.clone());
             }
         }
-        if catalogue.damaged.is_empty() {
+        let has_all = files.is_some_and(|one| one.require_live_after(0, Instant(i64::MAX)).is_ok());
+        if let Some(marks) = marks.filter(|_| has_all && catalogue.damaged.is_empty()) {
             let revision = marks.file().revision();
             self.newest = self.newest.max(revision);
             self.revisions.insert(name, revision);

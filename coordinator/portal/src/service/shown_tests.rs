@@ -17,6 +17,15 @@ impl Portal {
         Ok(())
     }
 
+    /// Has the centre send a test again if `error`, which a request met in it, comes from its files.
+    pub(super) fn check_test(&self, name: &str, error: &Error) {
+        if !matches!(error, Error::Refused(_))
+            && let Err(error) = self.tests.check(name)
+        {
+            tracing::error!(exam = name, %error, "a test's files cannot be checked");
+        }
+    }
+
     /// Returns a snapshot whose only exam is this test.
     pub(super) fn test_snapshot(&self, name: &str) -> Result<Snapshot, Error> {
         let main = self.snapshot();

@@ -191,6 +191,7 @@ impl Centre {
                 contact: exams::board::Contact::default(),
                 notices: Vec::new(),
                 exam_servers: [].into(),
+                hides_objections_url: false,
                 objections_url: Some(URL.into()),
                 takes_sheet_objections: false,
                 zones: Vec::new(),

@@ -80,6 +80,11 @@ fn a_certificate_keeps_its_dates_when_the_time_zone_changes() {
         dates(&portal, &paper),
         ("Pacific/Auckland".into(), next_day, None)
     );
+    let reply = check(&portal, &paper);
+    let in_autumn = "1775311200:43200";
+    assert!(reply.header("pariksha-offsets").unwrap().contains(in_autumn));
+    let offsets = reply.json::<CertificateCheck>().offsets;
+    assert!(offsets.starts_with(&format!("0:46800,{in_autumn}")), "{offsets}");
 }
 
 #[test]

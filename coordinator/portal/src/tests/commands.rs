@@ -170,7 +170,7 @@ fn doctor_finds_a_flipped_bit_and_the_same_revision_mends_it() {
     stored.unwrap().write_all_at(b"Q", place as u64).unwrap();
     assert!(!succeeds(&portal.data(), "doctor --json"));
     eventually(|| !portal.status().files.contains_key(&name.parse().unwrap()));
-    portal.exam(ASHA);
+    portal.as_candidate(ASHA, "GET /me/tet/sheet", b"").assert(500);
 
     portal.upload(&publication).assert(204);
     assert!(portal.status().files.contains_key(&name.parse().unwrap()));

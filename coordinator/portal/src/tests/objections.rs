@@ -187,6 +187,13 @@ fn after_the_closing_time_nothing_changes_and_a_repeat_still_gets_its_slip() {
         (exam.objecting, exam.objections_url.as_deref()),
         (Objecting::Elsewhere, Some("https://other.test"))
     );
+    portal.centre.board.hides_objections_url = true;
+    portal.send_small_files();
+    let exam = portal.exam(ASHA);
+    assert_eq!(
+        (exam.objecting, exam.objections_url),
+        (Objecting::Elsewhere, None)
+    );
     assert_eq!(
         object(&portal, ASHA, "1/5", &json!({})).refusal(409),
         Refusal::Closed

@@ -7,9 +7,10 @@ use std::{
 };
 
 use daemon::{Clock as _, ManualClock, SystemClock};
-use exams::Stage;
+use exams::{Stage, tlog::ProofFile};
 use portal_format::{FileName, marks::Head, wire::TestPage};
 use protocol::{ids::CandidateId, time::Instant};
+use results::candidate_file::CandidateFile;
 
 use super::{
     centre::{ASHA, BINA, Centre, File, START, code},
@@ -74,9 +75,9 @@ fn a_candidate_sees_the_marks_of_her_tests_newest_first_until_her_code_is_replac
 fn the_answers_of_a_test_are_only_for_its_candidates() {
     let mut portal = Running::with(|_| ());
     let publication = portal.centre.publish(Stage::Interim, START);
-    show(&mut portal, "tet", vec![publication], &head(false, None));
+    show(&mut portal, "tet", vec![publication], &head(true, None));
     let mine = portal.exam(ASHA);
-    assert!(mine.is_test && mine.has_sheet && rank(&mine).is_none());
+    assert!(mine.is_test && mine.has_sheet);
     portal.as_candidate(ASHA, "GET /me/tet/sheet", b"").assert(200);
     let stranger = format!("Authorization: Candidate {BINA} {}", code(7));
     for part in ["", "/proof", "/papers/1v1", "/keys/1v1"] {
@@ -89,9 +90,28 @@ fn the_answers_of_a_test_are_only_for_its_candidates() {
         assert_eq!(own.assert(200).header("cache-control"), Some("no-store"));
     }
     assert!(portal.get("/board").json::<BoardView>().exams.is_empty());
+}
+
+#[test]
+fn no_reply_has_a_hidden_rank_or_how_the_others_did() {
+    let mut portal = Running::with(|_| ());
+    let publication = portal.centre.publish(Stage::Interim, START);
+    show(&mut portal, "tet", vec![publication], &head(false, None));
+    let get = |portal: &Running, path| portal.as_candidate(ASHA, &format!("GET {path}"), b"");
+    for path in ["/me", "/marks", "/me/tet/statement"] {
+        let hidden = r#""rank":null,"ranked":null,"percentile":null"#;
+        get(&portal, path).says(200, hidden);
+    }
+    let telling = ["/me/tet/proof", "/exams/tet/1", "/exams/tet/1/proof"];
+    for path in telling {
+        get(&portal, path).assert(404);
+    }
+    assert!(portal.exam(ASHA).hides_ranks);
 
     show(&mut portal, "tet", Vec::new(), &head(true, None));
-    assert!(rank(&portal.exam(ASHA)).is_some());
+    let proof = ProofFile::parse(&get(&portal, telling[0]).text()).unwrap();
+    let signed = CandidateFile::verify(&proof).unwrap().leaf.result.unwrap();
+    assert_eq!(rank(&portal.exam(ASHA)), Some(signed.rank));
 }
 
 #[test]

@@ -43,14 +43,13 @@ impl Snapshot {
         let Some(exam) = self.catalogue.exams.get(&id.exam) else {
             return Ok(None);
         };
+        let final_result = exam.live(self.now).find(|one| one.stage() == Stage::Final);
+        // Any later publication may have issued, revised or cancelled the certificate.
+        exam.require_live_after(final_result.map_or(0, |one| one.number()), self.now)?;
         let versions = self.versions(exam, id)?;
         let Some(newest) = versions.first() else {
             return Ok(None);
         };
-        let final_result = exam.live(self.now).find(|one| one.stage() == Stage::Final);
-        if self.has_missing_publication_after(exam, final_result.map_or(0, |one| one.number())) {
-            return Err(Error::Content("file"));
-        }
         let Particulars {
             person, board, title, ..
         } = &newest.particulars;
@@ -61,6 +60,8 @@ impl Snapshot {
             root: one.live.file.root,
         });
         let declared_at = versions.iter().rfind(|one| one.stands()).map(Version::since);
+        let since = declared_at.unwrap_or(self.now);
+        let zone = self.catalogue.board.zone_at(since);
         Ok(Some(CertificateCheck {
             status: newest.status,
             name: person.name.clone(),
@@ -77,11 +78,8 @@ impl Snapshot {
             earlier: earlier(&versions, current),
             lists: lists.collect(),
             checked_at: self.now,
-            zone: self
-                .catalogue
-                .board
-                .zone_at(declared_at.unwrap_or(self.now))
-                .to_string(),
+            offsets: zone.offsets(since, self.now),
+            zone: zone.to_string(),
         }))
     }
 
@@ -100,11 +98,6 @@ impl Snapshot {
             // Each publication contains all earlier certificates, so the search can stop at the first miss, and a wrong
             // code costs only one read.
             let Some(record) = live.file.certificate(&self.invitation.keys, id)? else {
-                // The check code has decrypted a newer record, so if this record exists but cannot be decrypted, it is
-                // damaged.
-                if !versions.is_empty() && live.file.has_certificate(id)? {
-                    return Err(Error::Content("record"));
-                }
                 break;
             };
             let keys = self.catalogue.contents.keys(live.file)?;
@@ -117,14 +110,6 @@ impl Snapshot {
             });
         }
         Ok(versions)
-    }
-
-    /// Returns whether a publication after `number` is due by the schedule, but its file is missing or cannot be
-    /// opened. It may have issued, revised or cancelled the certificate.
-    fn has_missing_publication_after(&self, exam: &Exam, number: u32) -> bool {
-        let rounds = exam.schedule.iter().flat_map(|one| &one.rounds);
-        let mut due = rounds.filter(|(later, round)| **later > number && round.timing.live_at <= self.now);
-        due.any(|(later, _)| self.live(&exam.name, *later).is_err())
     }
 }
 

@@ -51,8 +51,10 @@ impl SignedIn<'_> {
             objecting: self.objecting(),
             takes_sheet_objections: self.takes_sheet_objections(),
             ended_early: self.ended_early(),
+            hides_ranks: self.exam.hides_ranks(),
             is_test: self.exam.marks.is_some(),
             is_marks_only: false,
+            may_lack_others: false,
             objections: objections
                 .into_iter()
                 .map(|one| my_objection(self, one))
@@ -60,7 +62,7 @@ impl SignedIn<'_> {
             objections_url: self
                 .snapshot
                 .other_objections_url()
-                .filter(|_| has_had_round())
+                .filter(|_| has_had_round() && !self.snapshot.catalogue.board.hides_objections_url)
                 .map(str::to_owned),
         })
     }
@@ -75,14 +77,14 @@ impl SignedIn<'_> {
             reason: record.reason.clone(),
             is_incomplete: record.is_incomplete,
             is_being_checked: false,
-            before: self.before(result)?.filter(|_| marks.is_some()),
+            // An earlier publication that cannot be read must not hide the result.
+            before: self.before(result).unwrap_or(None).filter(|_| marks.is_some()),
             marks: marks.transpose()?,
             revisions: self.revisions(result).unwrap_or_else(|error| {
                 tracing::error!(exam = self.exam.name, %error, "an earlier publication cannot be read, so a result is shown without its changes");
                 Vec::new()
             }),
             certificate: record.certificate.as_ref().map(|_| status_of(Some(status))),
-            // An earlier publication that cannot be read must not hide the result.
             needs_reprint: self.needs_reprint(result).unwrap_or(false),
             is_rescored: self.is_rescored(result).unwrap_or(true),
         })
@@ -122,7 +124,7 @@ impl SignedIn<'_> {
             })
         };
         let sections = key.sections.iter().filter_map(section).collect();
-        let shows_rank = self.exam.marks.as_ref().is_none_or(|test| test.head.shows_rank);
+        let shows_rank = !self.exam.hides_ranks();
         let topics = match &self.exam.marks {
             Some(test) => test.topics(&self.key, self.candidate, result.live.number())?,
             None => Vec::new(),

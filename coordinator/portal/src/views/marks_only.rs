@@ -60,10 +60,12 @@ impl Snapshot {
             hold: None,
             orders: Vec::new(),
             objecting: Objecting::Closed,
+            may_lack_others: false,
             objections: Vec::new(),
             objections_url: None,
             takes_sheet_objections: false,
             ended_early: None,
+            hides_ranks: exam.hides_ranks(),
             is_test: true,
             is_marks_only: true,
         }))

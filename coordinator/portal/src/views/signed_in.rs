@@ -10,7 +10,7 @@ use protocol::ids::CandidateId;
 
 use super::Snapshot;
 use crate::{
-    api::{Objecting, Person},
+    api::{Objecting, Person, Refusal},
     error::Error,
     library::{Exam, Live},
 };
@@ -34,20 +34,20 @@ pub(crate) struct Declaration<'a> {
 
 impl Snapshot {
     /// Signs a candidate in to `exam`. Returns `None` for a wrong number or code, and before the exam's first
-    /// publication is live.
-    ///
-    /// Known gap: a candidate whose record is damaged is told that their code is wrong, or sees the previous
-    /// publication. That lasts until `pariksha-portal doctor` marks the file as damaged and the centre resends it.
+    /// publication is live. Fails if a damaged or missing file could change the answer.
     pub(crate) fn sign_in<'a>(
         &'a self,
         exam: &'a Exam,
         candidate: CandidateId,
         code: &str,
     ) -> Result<Option<SignedIn<'a>>, Error> {
-        let Some(codes) = &exam.codes else { return Ok(None) };
-        let Some(key) = codes.record_key(&self.invitation.keys, candidate, code)? else {
-            return Ok(None);
+        let key = match &exam.codes {
+            Some(codes) => codes.record_key(&self.invitation.keys, candidate, code)?,
+            None => return exam.require_live_after(0, self.now).map(|()| None),
         };
+        let Some(key) = key else { return Ok(None) };
+        let result = exam.live(self.now).find(|one| one.stage().has_results());
+        exam.require_live_after(result.map_or(0, |one| one.number()), self.now)?;
         let newest = first_of(exam.live(self.now), &key, candidate, |_| true)?;
         Ok(newest.map(|newest| SignedIn {
             snapshot: self,
@@ -98,8 +98,11 @@ impl<'a> SignedIn<'a> {
     }
 
     /// Returns a publication's number and the candidate's proof file for it. That is their newest result, or else the
-    /// provisional answer key.
+    /// provisional answer key. There is none while ranks are hidden, because the signed leaf has the rank.
     pub(crate) fn proof(&self) -> Result<(u32, ProofFile), Error> {
+        if self.exam.hides_ranks() {
+            return Err(Refusal::NotFound.into());
+        }
         let result = self.result()?;
         let Declaration { live, record } = result.as_ref().unwrap_or(&self.newest);
         let keys = self.snapshot.catalogue.contents.keys(live.file)?;

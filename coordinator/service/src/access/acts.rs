@@ -8,7 +8,7 @@ mod risks;
 
 use std::{collections::BTreeSet, future::ready};
 
-use ops_api::{ActKind, access::approvals::ActPreview};
+use ops_api::ActKind;
 use protocol::{
     exam::ExamId,
     ids::{PaperRef, SittingId},
@@ -28,7 +28,7 @@ use crate::{
     close::closings::{self, conditions},
     exam_day::{amendments::preview, deliveries},
     machines::zone,
-    mark::keys,
+    mark::{keys, marks},
     prepare::{
         releases::{self, Way},
         repeats,
@@ -152,6 +152,10 @@ fn of_subject<'a>(state: &State, service: &'a Service, command: &'a SubjectComma
         SubjectCommand::HeldMarks(
             HeldMarksCommand::KeepSheets(exam, _) | HeldMarksCommand::Admit(exam, _),
         ) => about_exam(ActKind::Exception, state, *exam),
+        SubjectCommand::Portal(state::portal::PortalCommand::ApproveLinks(_)) => {
+            Declaration::new(ActKind::Links, None)
+                .with(|request| request.warning = Some(risks::OF_LINKS.into()))
+        }
         SubjectCommand::Zone(ZoneCommand::Change(to)) => of_zone(service, to),
         SubjectCommand::Results(command) => of_results(state, service, command),
         SubjectCommand::Countersigned(inner) => of_countersigned(state, service, inner.command()),
@@ -242,12 +246,18 @@ fn of_countersigned<'a>(state: &State, service: &'a Service, command: &'a Comman
                 })
                 .warns(repeats::warning(service, sitting.paper))
         }
-        Command::AssignMarks { sitting, .. } => {
-            about_sitting(ActKind::Marking, state, *sitting).preview(async move {
-                let marks = service.centre.read(|state| changed_marks(state, command));
-                Ok(ActPreview::Marks(marks))
-            })
-        }
+        Command::AssignMarks {
+            sitting,
+            item,
+            marker,
+            role,
+            marks: new,
+        } => about_sitting(ActKind::Marking, state, *sitting).preview(marks::preview(
+            service,
+            (*sitting, *item),
+            (marker, *role),
+            new,
+        )),
         Command::WithdrawMarks { sitting, .. } => about_sitting(ActKind::Marking, state, *sitting),
         Command::SetTolerance {
             sitting,
@@ -325,31 +335,4 @@ fn invited_account(state: &State, change: &AccessChange) -> Option<String> {
         }
         _ => None,
     }
-}
-
-/// Lists the old and new marks of an `AssignMarks` command, by which one officer enters marks under another person's
-/// name. Any other command yields an empty list.
-fn changed_marks(state: &State, command: &Command) -> Vec<ops_api::ChangedMark> {
-    let Command::AssignMarks {
-        sitting,
-        item,
-        marker,
-        role,
-        marks,
-    } = command
-    else {
-        return Vec::new();
-    };
-    let changed = marks.iter().map(|new| {
-        let held = state
-            .script_marks(*sitting, *item, new.script)
-            .and_then(|held| held.by(marker, *role));
-        ops_api::ChangedMark {
-            item: *item,
-            script: new.script.to_string(),
-            from: held.map_or_default(|given| given.marks.clone()),
-            to: new.marks.clone(),
-        }
-    });
-    changed.collect()
 }

@@ -22,21 +22,17 @@ pub(crate) fn warnings(
     Vec::from_iter(taken)
 }
 
-/// Returns whether `sitting` is a batch of an examiner's test that touches a day of the board.
-pub(crate) fn blocked(state: &State, sitting: SittingId) -> bool {
-    warning(state, sitting).is_some()
-}
-
-/// Returns the sentence for a batch that is [`blocked`].
-pub(crate) fn warning(state: &State, sitting: SittingId) -> Option<String> {
+/// Returns the warning for a batch of an examiner's test if a day of the board touches the time that it has left.
+pub(crate) fn warning(state: &State, sitting: SittingId, now: Instant) -> Option<String> {
     let planned = state
         .sitting(sitting)
-        .filter(|one| state.is_examiners_exam(one.exam()))?;
+        .filter(|one| state.is_examiners_exam(one.exam()) && state.closing_of(sitting).is_none())?;
     let terms = state.terms(planned, state.test_of_sitting(sitting)?.district);
-    if terms.is_cancelled() {
+    let has_ended = terms.ends() <= now || state.ended_early(&state.selected(planned, terms.site)).is_some();
+    if terms.is_cancelled() || has_ended {
         return None;
     }
-    taken_days(state, terms.district, terms.opens(), terms.ends())
+    taken_days(state, terms.district, terms.opens().max(now), terms.ends())
 }
 
 fn taken_days(state: &State, district: DistrictId, opens: Instant, closes: Instant) -> Option<String> {

@@ -4,4 +4,4 @@ pub(crate) mod attendance;
 pub(crate) mod codes;
 pub(crate) mod reports;
 pub(crate) mod sheets;
-mod test_sheets;
+pub(crate) mod test_sheets;

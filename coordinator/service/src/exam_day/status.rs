@@ -47,6 +47,7 @@ use crate::{
         tls,
     },
     prepare::papers::electives,
+    publish::results::revision,
 };
 
 /// The number of sites that are read while holding the state's lock. Taking the lock may wait for an entry to be
@@ -63,6 +64,7 @@ impl Handler for GetStatus {
 
 pub(crate) fn narrow(status: &mut Status, scope: &Scope) {
     status.continuous_backups.retain(|_, _| scope.is_whole_state());
+    status.own_disk_backup.take_if(|_| !scope.is_whole_state());
     status.districts.retain(|row| scope.sees(DistrictId(row.id)));
     status.sittings.retain(|row| scope.sees(DistrictId(row.district)));
     let seen = |name: &String| status.districts.iter().any(|row| row.name == *name);
@@ -107,6 +109,7 @@ async fn status_with(service: &Service, attendance: &Attendance) -> (Status, Vec
     }
     let mut alarms = alarms::of_centre(service, &answered);
     alarms.extend(electives::alarms(service).await);
+    alarms.extend(revision::alarms(service).await);
     let has_leader = !problems::lacks_leader(&alarms);
     for some in sites.chunks(SITES_AT_ONCE) {
         service.centre.read(|state| {
@@ -117,7 +120,7 @@ async fn status_with(service: &Service, attendance: &Attendance) -> (Status, Vec
     }
     let last_record = |node| attendance::last_record_at(service, sessions.get(&node)?, now);
     alarms.extend(attendance.alarms(&sites, last_record, now));
-    alarms.extend(sites.iter().flat_map(|site| silent_nodes(site, now)));
+    alarms.extend(sites.iter().flat_map(|site| silent_nodes(site, attendance, now)));
     alarms.extend(sites.iter().flat_map(older_nodes));
     alarms.extend(sites.iter().flat_map(|site| health.alarms(site, now)));
     let nodes = sites.iter().flat_map(|site| &site.nodes);
@@ -134,6 +137,7 @@ async fn status_with(service: &Service, attendance: &Attendance) -> (Status, Vec
         leader: service.centre.leader().map(|id| id.0),
         coordinators: coordinator_rows(service, &answered),
         continuous_backups: continuous_backups(service),
+        own_disk_backup: service.backup.status_on_own_disk(),
         districts: districts
             .map(|sites| district_status(sites, attendance.in_district(sites[0].site.district)))
             .collect(),

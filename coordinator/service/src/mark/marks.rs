@@ -5,6 +5,7 @@
 mod checking;
 mod file;
 mod history;
+mod preview;
 mod question;
 mod scripts;
 mod single;
@@ -24,7 +25,7 @@ use papers::{
 use protocol::ids::{ItemNo, SittingId};
 use state::{Command, GivenMark, MARKERS, MarkerRole, ScriptId, ScriptMarks};
 
-pub(crate) use self::history::history;
+pub(crate) use self::{history::history, preview::preview};
 use crate::{
     Caller, Handler, Remedy, Service, ServiceError,
     access::approvals::countersign,

@@ -42,6 +42,7 @@ use crate::{
     Caller, Handler, Service, ServiceError, blocking,
     caller::Scope,
     lookup,
+    publish::results::revision,
     query::{self, CANDIDATES_AT_ONCE},
 };
 
@@ -50,6 +51,7 @@ const REPORT_BEFORE_MINUTES: u16 = 60;
 impl Handler for ListExams {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let (scope, now) = (caller.scope(Permission::Overview), service.now());
+        let outdated = revision::all_due(&service).await;
         Ok(service.centre.read(|state| {
             let listed = query::Listed::new(state, &caller);
             let recent = query::Recent::new(state, listed, now);
@@ -69,6 +71,7 @@ impl Handler for ListExams {
                 .into_iter()
                 .map(|exam| ExamRow {
                     sittings: seen.remove(&exam.name).unwrap_or_default(),
+                    needs_revision: outdated.contains_key(&exam.id()),
                     ..counts(state, exam, now)
                 })
                 .collect()
@@ -136,6 +139,10 @@ async fn detail(service: &Service, exam: Exam) -> Result<ExamDetail, ServiceErro
     );
     let mut detail = ExamDetail::clone(&*walked.await?);
     detail.exam = service.centre.read(|state| row(state, &exam, service.now()));
+    if detail.exam.published.is_some_and(exams::Stage::is_final) {
+        let (worker, id) = (service.clone(), exam.id());
+        detail.exam.needs_revision = blocking::run(move || revision::is_due(&worker, id)).await?;
+    }
     detail.people = crate::prepare::namesakes::to_check(service, exam.id()).await?;
     detail.scale = service
         .centre
@@ -197,9 +204,9 @@ pub(super) fn counts(state: &State, exam: &Exam, now: Instant) -> ExamRow {
     let all = state
         .sittings_of(exam)
         .flat_map(|sitting| state.all_terms(sitting));
-    // In a class test, ignore closed sittings, so that `row.step` describes its make-up test.
+    // Ignore closed sittings, so that `row.step` describes a closed exam's resit.
     let held: Vec<_> = all
-        .filter(|terms| terms.takes_place() && !(row.has_slips() && state.is_closed(terms.planned.id)))
+        .filter(|terms| terms.takes_place() && !state.is_closed(terms.planned.id))
         .collect();
     let is_sealed = |paper| !state.is_released(paper) && state.schedule(paper).is_none();
     // A sitting that has opened while its paper is still sealed has not really begun.
@@ -212,16 +219,17 @@ pub(super) fn counts(state: &State, exam: &Exam, now: Instant) -> ExamRow {
     let has_ended_early = held.iter().all(|terms| terms.ends() <= now)
         && unclosed.any(|terms| state.ended_early(&terms).is_some());
     let last = state.editions(exam.id()).next_back();
+    let needs_cards = last.is_none() && !row.has_slips();
     row.step = match () {
         () if last.is_some_and(|row| row.signature().is_none()) => ExamStep::Closing,
         () if last.is_some() && state.unclosed_sittings(exam.id()).next().is_none() => ExamStep::Closed,
-        () if has_begun && held.iter().all(|terms| terms.ends() <= now) => ExamStep::Over,
-        () if has_ended_early || (last.is_some() && row.has_slips() && held.is_empty()) => ExamStep::Over,
+        () if (has_begun || last.is_some()) && held.iter().all(|terms| terms.ends() <= now) => ExamStep::Over,
+        () if has_ended_early => ExamStep::Over,
         () if row.registered == 0 => ExamStep::Import,
         () if has_begun => ExamStep::Running,
         () if held.iter().all(|terms| terms.ends() <= now) => ExamStep::Plan,
-        () if !row.has_slips() && row.seated < row.registered => ExamStep::Allot,
-        () if !row.has_slips() && row.cards < row.registered => ExamStep::Cards,
+        () if needs_cards && row.seated < row.registered => ExamStep::Allot,
+        () if needs_cards && row.cards < row.registered => ExamStep::Cards,
         () if held.iter().any(|terms| is_sealed(terms.planned.paper)) => ExamStep::Release,
         () => ExamStep::Ready,
     };

@@ -9,6 +9,7 @@ mod evidence;
 mod evidence_copier;
 mod evidence_sources;
 mod files;
+mod links;
 mod notices;
 mod portals;
 mod refill;

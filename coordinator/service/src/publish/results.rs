@@ -24,6 +24,7 @@ mod progress;
 mod publications;
 mod recent;
 mod report;
+pub(crate) mod revision;
 mod rules;
 mod scale;
 pub(crate) mod sheets;

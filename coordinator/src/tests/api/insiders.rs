@@ -33,6 +33,7 @@ mod shifts;
 mod shrinking;
 mod steps;
 mod term;
+mod today;
 mod venues;
 
 use protocol::ids::{ItemNo, SittingId};
@@ -225,6 +226,13 @@ async fn marks_under_another_name_take_two() {
     refused(
         board.send("asha", "marks?marker=asha&moderate=true", &file).await,
         "above or below those of both",
+    );
+    let request = board.get("bala", "approvals").await.unwrap()[0]["id"].take();
+    let path = format!("approvals/{}", request.as_str().unwrap());
+    let shown = board.get("bala", &path).await.unwrap()["marks"][0].take();
+    assert_eq!(
+        json!([shown["response"], shown["markers"], shown["to"]]),
+        json!(["A weak essay.", ["10/10", "10/10"], "3/10"])
     );
     let tolerance = json!({ "item": 1, "tolerance": "10" });
     refused(

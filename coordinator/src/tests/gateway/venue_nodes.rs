@@ -129,6 +129,9 @@ async fn a_link_leads_only_to_a_public_address_of_a_districts_own_node() {
     assert_eq!(urls_told_at(&venue).await, [None]);
     assert!(centre.read(state::State::listed_exam_servers).is_empty());
     move_to(&district, "pune.example.org").await;
+    assert_eq!(urls_told_at(&venue).await, [None], "nobody has approved it");
+    let approve = ["portal", "links", "--approve", "https://pune.example.org"];
+    assert_eq!(cluster.ctl(&approve).await, 0);
     assert_eq!(
         urls_told_at(&venue).await,
         [Some("https://pune.example.org".to_owned())]

@@ -217,7 +217,11 @@ impl State {
                 .apply(self, &approvers.join(" and "), at, changes)
                 .map(drop);
         }
+        let left = self.tests_left_by(act);
         self.registry.carry_out(act, approvers, at, changes)?;
+        for test in left {
+            self.expose_slips(test, at, changes);
+        }
         self.update_shares_after(act, changes);
         Ok(())
     }

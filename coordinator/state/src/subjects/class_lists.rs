@@ -84,11 +84,12 @@ impl State {
         self.subjects.class_lists.rows.get(&(exam, number))
     }
 
-    /// Returns the person who has this ID in a test that `owner` owns now. Capitals and repeated blanks are ignored.
+    /// Returns the person who has this ID in a test that `owner` owns now, unless their number is another owner's.
+    /// Capitals and repeated blanks are ignored.
     pub fn person_with_id(&self, owner: ExaminerId, id: &str) -> Option<CandidateId> {
         let number = *self.subjects.class_lists.people.get(&key_of(owner, id))?;
         let is_hers = |exam: &ExamId| self.test(*exam).is_some_and(|test| test.owner == owner);
-        self.exams_of(number).iter().any(is_hers).then_some(number)
+        (self.exams_of(number).iter().any(is_hers) && !self.bars_number(owner, number)).then_some(number)
     }
 }
 

@@ -207,6 +207,11 @@ impl State {
             .map(|(_, row)| row)
     }
 
+    /// Whether any exam or test was ever closed.
+    pub fn has_closed_exam(&self) -> bool {
+        self.subjects.closings.editions.values().next().is_some()
+    }
+
     pub fn edition(&self, exam: ExamId, number: u32) -> Option<&EditionRow> {
         self.subjects.closings.editions.get(&(exam, Offset(number)))
     }

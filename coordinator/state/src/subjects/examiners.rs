@@ -9,6 +9,7 @@ mod command;
 #[cfg(test)]
 mod golden;
 mod limits;
+mod people;
 mod wall;
 #[cfg(test)]
 mod wall_tests;
@@ -20,6 +21,7 @@ use protocol::{
     hash::Hash,
     ids::{CandidateId, DistrictId, PaperRef, Revision, SittingId},
     sitting::Sitting,
+    time::Instant,
 };
 use serde::{Deserialize, Serialize};
 
@@ -84,6 +86,8 @@ tables! {
         draws: Table<Offset, ExaminerId> = Table::new(207_u8),
         /// The ranges of candidate numbers that were reserved for a test: the first number, then the count and the test.
         numbers: Table<CandidateId, (u32, ExamId)> = Table::new(208_u8),
+        /// When somebody who could print a test's slips last ceased to run it. New codes for its people remove the row.
+        exposed: Table<ExamId, Instant> = Table::new(198_u8),
     }
 }
 
@@ -155,7 +159,8 @@ impl State {
             .unwrap_or_default()
     }
 
-    /// Returns the test for which a candidate number was reserved, or `None` for a number of the board.
+    /// Returns the test that a candidate number belongs to, or `None` for a number of the board. That is the test for which
+    /// it was reserved, unless one of its person's tests was given away.
     pub fn test_of_number(&self, id: CandidateId) -> Option<ExamId> {
         let (first, (count, exam)) = self.subjects.examiners.numbers.range(..=id).next_back()?;
         (id.0 - first.0 < *count).then_some(*exam)

@@ -13,7 +13,7 @@ mod new_codes;
 #[cfg(test)]
 mod tests;
 
-use std::ops::Bound;
+use std::{collections::BTreeSet, ops::Bound};
 
 use exams::board::BoardDetails;
 use exams::portal::{Notice, Objection, QuestionAnswer, ResultAnswer, Timing};
@@ -28,7 +28,7 @@ use serde::{Deserialize, Serialize};
 pub use self::command::{OBJECTIONS_PER_COMMAND_MAX, PortalCommand};
 #[cfg(test)]
 pub(crate) use self::golden::golden;
-pub use self::{irregularity::PortalIrregularity, new_codes::NewCode};
+pub use self::{exam_servers::Link, irregularity::PortalIrregularity, new_codes::NewCode};
 use crate::{
     model::effects::Changes,
     state::State,
@@ -56,6 +56,8 @@ tables! {
     pub(crate) struct Portals {
         board: Table<(), Board> = Table::new(105_u8),
         board_details: Table<(), BoardDetails> = Table::new(175_u8),
+        /// The addresses to which officers have let candidates be sent.
+        approved_links: Table<(), BTreeSet<String>> = Table::new(218_u8),
         timings: Table<Round, Timing> = Table::new(106_u8),
         /// For each exam, when its publications' timings or the answers to objections last changed.
         schedule_revisions: Table<ExamId, Instant> = Table::new(107_u8),
@@ -208,7 +210,7 @@ impl State {
     }
 
     /// Returns the exams with a publication that has a closing time for objections.
-    pub fn exams_taking_objections(&self) -> std::collections::BTreeSet<ExamId> {
+    pub fn exams_taking_objections(&self) -> BTreeSet<ExamId> {
         let all = self.subjects.portal.timings.iter();
         all.filter_map(|((exam, _), timing)| timing.objections_until.map(|_| *exam))
             .collect()

@@ -6,6 +6,7 @@
 
 mod adjustment;
 mod command;
+mod fingerprint;
 #[cfg(test)]
 mod golden;
 

@@ -462,6 +462,52 @@ fn the_portals_get_a_new_revision_exactly_when_the_list_of_public_exam_servers_c
 }
 
 #[test]
+fn an_address_is_linked_only_from_its_approval_until_it_is_given_up() {
+    use crate::portal::{Portal, PortalCommand};
+
+    let mut world = World::ready();
+    world.apply(Command::FinishUpgrade { level: 12 });
+    world.apply(Command::Subject(crate::SubjectCommand::Portal(
+        PortalCommand::SetPortal(Portal {
+            url: "https://exam.example.org".into(),
+            ca_certificate: String::new(),
+            is_offline: false,
+            takes_objections: true,
+        }),
+    )));
+    let (node, url) = (NodeId(1), "https://m.example.org");
+    world.apply(admit_sharing(Newcomer::Node(node), b"Mumbai", "m.example.org"));
+    let approval = crate::SubjectCommand::Portal(PortalCommand::ApproveLinks([url.into()].into()));
+    let approve = || Command::Decide {
+        act: crate::Act::Subject(approval.clone()),
+        officer: None,
+    };
+    for (command, is_linked, is_sent) in [
+        (Command::FinishUpgrade { level: 13 }, false, true),
+        (approve(), true, true),
+        (move_sharing(node, "stranger.example.org"), false, true),
+        (move_sharing(node, "m.example.org"), false, false),
+        (approve(), true, true),
+    ] {
+        let before = world.state.board_revision();
+        world.apply(command);
+        let listed: Vec<_> = world
+            .state
+            .listed_exam_servers()
+            .into_values()
+            .flatten()
+            .collect();
+        assert_eq!(listed, Vec::from_iter(is_linked.then_some(url)));
+        assert_eq!(world.state.board_revision() > before, is_sent);
+    }
+    assert_eq!(
+        world.refused(Command::Subject(approval)),
+        Rejection::OfficerNeeded
+    );
+    replay::stands_after_a_restart(&world);
+}
+
+#[test]
 fn only_the_node_on_a_coordinators_machine_shares_its_address() {
     let mut world = World::ready();
     let (own, other) = (NodeId(1), NodeId(2));

@@ -155,6 +155,7 @@ async fn start_at(
         elsewhere,
         release: ReleaseState::Released,
         stay: None,
+        has_new_code: false,
     };
     let slot = attempts.start(KEY, request, None).await?;
     Ok(slot.read(|state| state.merged.epoch()).unwrap())

@@ -32,6 +32,9 @@ pub struct StartRequest<'a> {
     pub release: ReleaseState,
     /// The claim to the attempt in the device's token. It may name an epoch that this node does not know yet.
     pub stay: Option<AttemptClaim>,
+    /// Whether `stay` comes from a sign-in with an access code that was replaced since. The attempt then gets a new
+    /// epoch, so that a copy of the older token cannot displace the answers that follow.
+    pub has_new_code: bool,
 }
 
 /// What to do when the attempt is open on another device.
@@ -197,7 +200,7 @@ fn begin(
 fn go_on(state: &AttemptState, epoch: Epoch, request: StartRequest<'_>) -> Result<Vec<Event>, StartRefusal> {
     let is_known = state.merged.epochs.contains(&epoch);
     let here = is_known && state.node().is_none_or(|node| node == request.node);
-    if here && epoch.device == request.device {
+    if here && epoch.device == request.device && !request.has_new_code {
         return Ok(Vec::new());
     }
     let epoch = next(state, epoch, request)?;

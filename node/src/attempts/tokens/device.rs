@@ -108,6 +108,7 @@ mod tests {
             expires: Instant(0),
             attempt: None,
             stays: Stays::default(),
+            code: None,
         }
     }
 

@@ -158,6 +158,7 @@ mod tests {
             expires: Instant(2_000),
             attempt: None,
             stays: Stays::default(),
+            code: None,
         }
     }
 

@@ -72,8 +72,11 @@ where
         })
         .collect();
     let (key, stay) = (token.key(), token.stay()?);
+    let is_code_replaced = catalogue.is_code_replaced(&token.claims);
     let sender = Sender::of(token.claims, stay, token.attempt.deadline);
-    let saved = backend.attempts().save(key, outline, &sender, &requests).await?;
+    let mut saved = backend.attempts().save(key, outline, &sender, &requests).await?;
+    // The page then reads the attempt back at once, and learns that its sign-in has ended.
+    saved.is_epoch_current &= !is_code_replaced;
     note_late(backend, key, &given, &saved, &requests).await;
     respond(backend, &requests, saved, catalogue.stopped(sitting), headers)
 }

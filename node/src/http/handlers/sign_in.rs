@@ -73,6 +73,7 @@ pub async fn sign_in(
         expires: backend.token_expires(now, None),
         attempt: None,
         stays: Stays::default(),
+        code: catalogue.code(candidate.id),
     };
     let photo = has_photo(&backend, candidate.id).await;
     let lobby = Lobby::of(&backend, &catalogue, candidate, now);

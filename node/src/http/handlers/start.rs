@@ -30,7 +30,7 @@ use crate::{
         placement::Placement,
         rules::{Elsewhere, LockCheck, ReleaseState, StartRefusal, StartRequest, sees_questions},
         state::AttemptState,
-        tokens::{Device, DeviceProof, Keys},
+        tokens::{Device, DeviceProof, TokenError},
         wall,
     },
     feed::Catalogue,
@@ -44,21 +44,21 @@ use crate::{
 
 pub async fn start(
     State(backend): State<Backend>,
-    SignedIn(claims): SignedIn,
+    SignedIn(bearer): SignedIn,
     (Path(id), client): (Path<u32>, Client),
     JsonBody(form): JsonBody<StartForm>,
 ) -> Result<Json<StartReply>, Problem> {
-    backend.limiter().start(&claims)?;
+    backend.limiter().start(&bearer)?;
     let catalogue = backend.feed().catalogue();
-    let candidate = candidate(&backend, &catalogue, &claims)?;
-    let sitting = sitting_of(&backend, &catalogue, SittingId(id), candidate, &claims)?;
+    let candidate = candidate(&backend, &catalogue, &bearer)?;
+    let sitting = sitting_of(&backend, &catalogue, SittingId(id), candidate, &bearer)?;
     let (notice, district) = (notice(&catalogue, sitting)?, district(&catalogue)?);
     let key = AttemptKey {
         sitting: sitting.id,
         candidate: candidate.id,
     };
     not_stopped(&backend, &catalogue, sitting, key)?;
-    let Device { claims, stay } = device(token_keys(&catalogue)?, key, &claims, &form);
+    let Device { claims, stay } = device(&catalogue, key, &bearer, &form)?;
     not_on_board_day(&backend, &catalogue, sitting, candidate, stay)?;
     // If the device's token proves that the attempt has begun, skip the checks for a new attempt: the clock, the peers
     // and other open exams.
@@ -80,6 +80,7 @@ pub async fn start(
         elsewhere: elsewhere(&form),
         release: release_state(release.is_some(), backend.feed().has_blob(notice.blob)),
         stay,
+        has_new_code: catalogue.is_code_replaced(&claims),
     };
     let lock = lock_check(&catalogue, sitting, &needs, claims.device, client, &form);
     let started = backend.attempts().start(key, request, lock.as_ref()).await;
@@ -89,12 +90,11 @@ pub async fn start(
     let started = state.merged.started.ok_or_else(Problem::not_started)?;
     let epoch = state.merged.epoch().unwrap_or(Epoch::first(claims.device));
     let deadline = state.merged.deadline().unwrap_or(started.deadline);
-    let now = backend.when().at;
-    let submitted = backend.attempts().receipt(key).await?;
-    let attempt = claim(&state, epoch, deadline, offered);
+    let (now, submitted) = (backend.when().at, backend.attempts().receipt(key).await?);
     let token = Claims {
         expires: backend.token_expires(now, Some(deadline)),
-        ..claims.started(attempt, &state.merged.epochs)
+        code: bearer.code,
+        ..claims.started(claim(&state, epoch, deadline, offered), &state.merged.epochs)
     };
     let answer = StartReply {
         token: backend.token(district, &token)?,
@@ -298,13 +298,23 @@ fn refused(backend: &Backend, key: AttemptKey, failure: Failure<StartRefusal>, d
     })
 }
 
-fn device(keys: Keys<'_>, key: AttemptKey, claims: &Claims, form: &StartForm) -> Device {
+/// Identifies the device. Its claims may come from the `proof`, and so from a sign-in with an earlier access code.
+fn device(
+    catalogue: &Catalogue,
+    key: AttemptKey,
+    claims: &Claims,
+    form: &StartForm,
+) -> Result<Device, Problem> {
+    // A token that names no access code only continues its own attempt.
+    if claims.code.is_none() && claims.attempt.is_none_or(|own| own.sitting != key.sitting) {
+        return Err(TokenError::Expired.into());
+    }
     let shown = DeviceProof {
         claims,
         proof: form.proof.as_deref(),
         secret: form.begin,
     };
-    Device::of(keys, key, shown)
+    Ok(Device::of(token_keys(catalogue)?, key, shown))
 }
 
 /// Removes the keys, the item order, the responses and the board's changes and notices from a reply.

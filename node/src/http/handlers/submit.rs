@@ -10,7 +10,7 @@ use crate::{
         state::RecordPosition,
     },
     http::{
-        backend::Backend,
+        backend::{Backend, check_code},
         extract::{JsonBody, WriteAccess},
         forms::{SubmitForm, SubmittedForm, held_responses},
         problem::{Extensions, Problem},
@@ -22,6 +22,7 @@ pub async fn submit(
     WriteAccess(token): WriteAccess,
     JsonBody(form): JsonBody<SubmitForm>,
 ) -> Result<Json<SubmittedForm>, Problem> {
+    check_code(&backend.feed().catalogue(), &token.claims)?;
     backend.limiter().submit(&token.claims)?;
     let request = SubmitRequest {
         id: form.submission,

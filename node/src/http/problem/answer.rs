@@ -53,6 +53,9 @@ pub(in crate::http) struct Extensions {
     /// where the candidate is seated.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(in crate::http) venue: Option<String>,
+    /// With `token-invalid`: the candidate has a new access code. An attempt's token can still save responses.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(in crate::http) code_replaced: Option<bool>,
     /// With a refused start: when a person last reopened the attempt.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(in crate::http) reopened_at: Option<Instant>,

@@ -1,10 +1,11 @@
-//! The refusals of a sign-in. They share one slug, so that a client that knows only the basic refusal treats them all
-//! as final.
+//! The refusals of a sign-in, and its end by a new access code. The refusals share one slug, so that a client that
+//! knows only the basic refusal treats them all as final.
 
 use axum::http::StatusCode;
 use protocol::wire::whereabouts::Whereabouts;
 
 use super::{Extensions, Problem};
+use crate::attempts::tokens::TokenError;
 
 impl Problem {
     /// Returns the 401 for a wrong number or code. It never reveals which of them is wrong.
@@ -33,6 +34,20 @@ impl Problem {
         Self {
             detail,
             ..Self::sign_in_refused()
+        }
+        .with(&more)
+    }
+
+    /// Returns the 401 for a token whose access code was replaced. It has the slug on which every client signs in again.
+    pub fn code_replaced() -> Self {
+        let more = Extensions {
+            code_replaced: Some(true),
+            ..Extensions::default()
+        };
+        Self {
+            detail: "this candidate has a new access code; sign in with it, everything that was saved is still there"
+                .into(),
+            ..Self::from(TokenError::Invalid)
         }
         .with(&more)
     }

@@ -73,7 +73,7 @@ pub(super) fn file(started: &Value, responses: Vec<LocalResponse>) -> AnswersFil
     }
 }
 
-fn handed_in(file: AnswersFile) -> AnswersFile {
+pub(super) fn handed_in(file: AnswersFile) -> AnswersFile {
     AnswersFile {
         submission: Some([9; 16]),
         digest: Some(digest()),

@@ -2,10 +2,10 @@
 // kept; a row leaves the outbox only after a node acknowledged or refused it. sender.js brings it all to the district.
 //
 // Events: "change"; "not-kept" (the device's disk failed);
-// "signed-out" (the token has expired). Rows lie in storage that all tabs share: what a tab that lost the right to write did
+// "signed-out" (no node takes the token). Rows lie in storage that all tabs share: what a tab that lost the right to write did
 // not send, the tab that writes now sends.
 import { sebProof } from "../device/seb.js";
-import { reaction } from "../district/problems.js";
+import { isCodeReplaced, reaction } from "../district/problems.js";
 import { joinBoard } from "./board.js";
 import { randomHex } from "./digest.js";
 import { Heartbeat } from "./heartbeat.js";
@@ -218,7 +218,7 @@ export class Attempt extends EventTarget {
         return await this.client.json("POST", path, { token, body });
       } catch (problem) {
         if (reaction(/** @type {Problem} */ (problem)) !== "sign-in") throw problem;
-        await this.forgetToken();
+        await this.forgetToken(/** @type {Problem} */ (problem));
       }
     }
     if (!record.begin) {
@@ -235,8 +235,13 @@ export class Attempt extends EventTarget {
     return deadline > provedDeadline;
   }
 
-  /** No node takes the token of the present stay any more: the next start brings one. */
-  async forgetToken() {
+  /**
+   * No node takes the token of the present stay any more: the next start brings one.
+   * @param {Problem} refusal
+   */
+  async forgetToken(refusal) {
+    // Whoever had the earlier code may have pressed "Submit". That must not go out under the new one.
+    if (isCodeReplaced(refusal) && !this.isSubmitted && this.isSealed) await this.submission.unseal(refusal);
     const { epoch, tokens, proof } = this.record;
     this.record.proof = tokens[epoch.number] ?? proof;
     delete tokens[epoch.number];

@@ -1,6 +1,6 @@
 // An attempt that a candidate left at this device, while somebody else may sit here: what was given is sent under its own tokens, and that
 // is all. It begins no stay, for its candidate may sit at another device by now.
-import { Problem, reaction } from "../district/problems.js";
+import { Problem, isCodeReplaced, reaction } from "../district/problems.js";
 import { Attempt } from "./attempt.js";
 import { isByTime } from "./reopening.js";
 import { isElsewhere, tokenOf } from "./stay.js";
@@ -77,7 +77,9 @@ export class LeftAttempt extends Attempt {
       await this.adopt(told.responses, true);
       return false;
     } catch (error) {
-      return isRefusal(/** @type {Problem} */ (error));
+      const problem = /** @type {Problem} */ (error);
+      // With a new access code the candidate goes on here, and the earlier token proves the device.
+      return isRefusal(problem) && !isCodeReplaced(problem);
     }
   }
 }

@@ -2,7 +2,7 @@
 // back in between, and gets over whatever fails. One request at a time, so that no answer of a node is older than the one
 // before. It ends with stop(), or once the centre has the submission and nothing is left to be sent.
 import { pause } from "../district/pace.js";
-import { Problem, backOff, reaction } from "../district/problems.js";
+import { Problem, backOff, isCodeReplaced, reaction } from "../district/problems.js";
 import { digest } from "./digest.js";
 import { isDeliveryAwaited } from "./merge.js";
 import { BATCH_MAX, batch, change, nextSeq, refusedAll, settle } from "./outbox.js";
@@ -168,7 +168,11 @@ export class Sender {
     } finally {
       this.underWay = new Set();
     }
-    if (isStale || this.#isInDoubt) await this.#refresh(!isStale);
+    if (!isStale && !this.#isInDoubt) return;
+    await this.#refresh(!isStale).catch((problem) => {
+      // After a new access code, all that waits is delivered before the sign-in ends.
+      if (!isCodeReplaced(problem) || this.#attempt.rows.length === 0) throw problem;
+    });
   }
 
   /** @param {Row[]} rows */
@@ -346,7 +350,7 @@ export class Sender {
     attempt.setProblem(problem);
     const what = reaction(problem);
     if (what === "sign-in") {
-      await attempt.forgetToken();
+      await attempt.forgetToken(problem);
       // The sign-in may still be good: a start under it brings a new token.
       if (!this.#isRenewed) {
         this.#isRenewed = await this.#startAgain();

@@ -4,7 +4,6 @@
 /** The same as in first.js, which cannot import it. */
 const TAKEN = "pariksha-signed-in";
 const MOMENT = "pariksha-moment";
-const LEFT = "pariksha-left";
 
 /** Whether somebody may be signed in, as first.js found it before the page was shown. */
 export const isTaken = () => document.documentElement.classList.contains("taken");
@@ -22,26 +21,6 @@ export function noteSignedIn(isSomebodyIn) {
  * @param {string} words
  */
 export const noteMoment = (words) => note(MOMENT, words);
-
-/**
- * Notes who signed out; null once somebody signed in again.
- * @param {number | null} candidate
- */
-export function noteLeft(candidate) {
-  note(LEFT, candidate === null ? null : String(candidate));
-}
-
-/**
- * Whether a candidate has signed out here: a disk that takes nothing keeps their session all the same.
- * @param {number} candidate
- */
-export function hasLeft(candidate) {
-  try {
-    return localStorage.getItem(LEFT) === String(candidate);
-  } catch {
-    return false;
-  }
-}
 
 /**
  * @param {string} name

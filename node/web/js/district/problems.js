@@ -89,6 +89,18 @@ export function reaction(problem) {
 }
 
 /**
+ * Whether the candidate has a new access code. An attempt's earlier token then still delivers answers, and does nothing else.
+ * @param {Problem | null} problem
+ */
+export const isCodeReplaced = (problem) => problem?.body?.code_replaced === true;
+
+/**
+ * The name of what the sign-in form says after a node has refused the token.
+ * @param {Problem | null} problem
+ */
+export const signInNotice = (problem) => (isCodeReplaced(problem) ? "codeReplaced" : "signedOut");
+
+/**
  * How long to wait before try number `tries` (from 1): full jitter, at least what the node asked for.
  * @param {number} tries
  * @param {Problem | null} [problem]

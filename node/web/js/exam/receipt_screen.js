@@ -3,7 +3,7 @@
 import { saveAs } from "../device/save_as.js";
 import { isInSeb } from "../device/seb.js";
 import { button, h, setText, show } from "../dom.js";
-import { INDIA, timeZone, zoneLabel } from "../zone.js";
+import { isIndia, wallClock, zoneLabel } from "../zone.js";
 import { CLASS_WORDS } from "../words.js";
 import { fileOffer } from "./file_offer.js";
 
@@ -95,14 +95,14 @@ function showReceived(room) {
 function facts({ say, attempt, session, language }) {
   const { submitted, title, sitting } = attempt.record;
   const at = new Intl.DateTimeFormat(`${language}-IN-u-nu-latn`, {
-    dateStyle: "long", timeStyle: "medium", hourCycle: "h23", timeZone: timeZone(),
-  }).format(submitted.submitted_at);
+    dateStyle: "long", timeStyle: "medium", hourCycle: "h23", timeZone: "UTC",
+  }).format(wallClock(submitted.submitted_at));
   const row = (/** @type {string} */ name, /** @type {string} */ value, props = {}) =>
     [h("dt", {}, say(name)), h("dd", props, value)];
   return h("dl", { "data-view": "receipt" },
     row("candidate", `${session.candidate.name} (${session.candidate.id})`),
     row("exam", title ?? String(sitting)),
-    row("submittedAt", timeZone() === INDIA ? say("indianTime", { time: at }) : `${at} ${zoneLabel()}`),
+    row("submittedAt", isIndia() ? say("indianTime", { time: at }) : `${at} ${zoneLabel()}`),
     row("answeredCount", String(submitted.answered), { "data-answered": submitted.answered }),
     row("digest", submitted.digest, { class: "digest", "data-digest": submitted.digest }));
 }

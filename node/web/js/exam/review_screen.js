@@ -1,5 +1,6 @@
 // The last look before handing in: counts, the way back to each question, and the one button that ends the exam.
 import { STATES, answeredOf, counts, safetyCounts } from "../attempt/palette.js";
+import { isCodeReplaced } from "../district/problems.js";
 import { button, byId, focusHeading, h, setText, show } from "../dom.js";
 import { hourOf } from "../lobby/rules.js";
 import { confirmDialog } from "./confirm_dialog.js";
@@ -141,7 +142,8 @@ class ReviewScreen {
    * @param {any} problem
    */
   tellRefusal(problem) {
-    if (!problem) return;
+    // The sign-in form tells of a new access code.
+    if (!problem || isCodeReplaced(problem)) return;
     const { say } = this.player;
     const detail = problem.slug === "digest-differs" ? say("digestDiffers") : this.player.explain(problem);
     this.status.replaceChildren(h("p", { class: "error" }, say("submitFailed", { detail })));

@@ -3,7 +3,7 @@
 // opens one and leaves it.
 import { lastResort } from "../device/page_files.js";
 import { isInSeb, quitSeb } from "../device/seb.js";
-import { Problem } from "../district/problems.js";
+import { Problem, signInNotice } from "../district/problems.js";
 import { announce, h } from "../dom.js";
 import { showPhoto } from "../lobby/photo.js";
 import { showExam } from "./exam_screen.js";
@@ -81,7 +81,7 @@ export class Room {
     const { attempt, visit } = this;
     const isOpen = () => visit.room === this;
     attempt.addEventListener("change", () => isOpen() && this.#changed());
-    attempt.addEventListener("signed-out", () => isOpen() && visit.signedOut());
+    attempt.addEventListener("signed-out", () => isOpen() && visit.signedOut(signInNotice(attempt.problem)));
     attempt.addEventListener("not-kept", () => isOpen() && this.notKept());
     // What the lobby said last is over.
     announce("");

@@ -1,5 +1,5 @@
 // What the lobby decides. Pure: time and chance come in as arguments.
-import { INDIA, timeZone, zoneLabel } from "../zone.js";
+import { isIndia, wallClock, zoneLabel } from "../zone.js";
 
 /** Sealed papers of a hall are fetched over so long while the opening is far. */
 const SPREAD_MS = 60_000;
@@ -47,6 +47,7 @@ const NEAR_MS = 120_000;
  * @property {{name: string, url: string}[]} nodes
  * @property {Sitting[]} sittings
  * @property {boolean} confirmed Whether the candidate said that it is them.
+ * @property {import("../device/last_sign_in.js").SignInNote} [signIn] Absent if a page of 0.8.0 or earlier stored the session.
  */
 
 /**
@@ -76,7 +77,7 @@ export function paperDelay(opensInMs, random = Math.random) {
  */
 export const isSameDay = (one, other) => dayOf(one) === dayOf(other);
 
-const dayOf = (/** @type {number} */ instant) => new Date(instant).toLocaleDateString("en", { timeZone: timeZone() });
+const dayOf = (/** @type {number} */ instant) => wallClock(instant).toLocaleDateString("en", { timeZone: "UTC" });
 
 /**
  * The day and hour of an instant, with latin digits in every language.
@@ -100,10 +101,9 @@ export const hourOf = (instant) => formatted(instant, "en", {});
  * @param {Intl.DateTimeFormatOptions} day
  */
 function formatted(instant, language, day) {
-  /** @param {string} [zone] */
-  const inZone = (zone) => new Date(instant).toLocaleString(`${language}-IN-u-nu-latn`, {
-    ...day, timeZone: zone, hour: "2-digit", minute: "2-digit", hourCycle: "h23",
+  const written = (/** @type {Date} */ date, /** @type {string | undefined} */ timeZone) => date.toLocaleString(`${language}-IN-u-nu-latn`, {
+    ...day, timeZone, hour: "2-digit", minute: "2-digit", hourCycle: "h23",
   });
-  const text = inZone(timeZone());
-  return text === inZone() ? text : `${text} ${timeZone() === INDIA ? "IST" : zoneLabel()}`;
+  const text = written(wallClock(instant), "UTC");
+  return text === written(new Date(instant), undefined) ? text : `${text} ${isIndia() ? "IST" : zoneLabel()}`;
 }

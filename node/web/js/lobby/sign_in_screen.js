@@ -1,4 +1,5 @@
 // Signing in: candidate number and access code.
+import { noteSignOut } from "../device/last_sign_in.js";
 import { Problem, backOff } from "../district/problems.js";
 import { button, h, setText, show } from "../dom.js";
 import { plainDigits } from "../question/response.js";
@@ -97,6 +98,12 @@ function typedIn(id) {
   return { text: field?.value ?? "", isHere: field !== null && field === document.activeElement };
 }
 
+/** Nobody has said who they are, so the page of marks must ask too. */
+function openMarks() {
+  noteSignOut();
+  location.assign(`/marks/?lang=${document.documentElement.lang}`);
+}
+
 /**
  * Shows the form; `app.signIn(candidate, code)` does the rest or throws a Problem.
  * @param {App} app
@@ -167,7 +174,7 @@ export function showSignIn(app, notice = "") {
       h("label", {}, say("candidateNumber"), candidate),
       h("label", {}, say("accessCode"), code, h("span", { class: "hint" }, say("accessCodeHint"))),
       error, way, send),
-    CLASS_WORDS ? h("p", { class: "aside" }, button("marks", say("seeMarks"), () => location.assign(`/marks/?lang=${document.documentElement.lang}`))) : "",
+    CLASS_WORDS ? h("p", { class: "aside" }, button("marks", say("seeMarks"), openMarks)) : "",
     h("p", { class: "aside" }, button("check", say("checkTitle"), () => app.openCheck())),
     left,
   );

@@ -1,5 +1,5 @@
 // Starting an attempt from the lobby or from the instructions: a start that comes too early waits and goes on by itself.
-import { Problem, backOff, reaction } from "../district/problems.js";
+import { Problem, backOff, reaction, signInNotice } from "../district/problems.js";
 import { announce, byId } from "../dom.js";
 import { wait, waitUnless } from "../waiting.js";
 import { waitForFiles } from "./wait_for_files.js";
@@ -47,7 +47,7 @@ export async function startExam(visit, sitting, screen, { isMove = false } = {})
       const what = problem ? reaction(problem) : "stop";
       if (what === "sign-in") {
         screen.busy(false);
-        return visit.signedOut();
+        return visit.signedOut(signInNotice(problem));
       }
       if (!problem || what === "stop") {
         screen.busy(false);

@@ -8,7 +8,7 @@ import { isStillHere, noteHere } from "../device/confirmed_here.js";
 import { lacksFont } from "../device/fonts.js";
 import { loadAhead } from "../device/load_ahead.js";
 import { bringAll } from "../device/page_files.js";
-import { Problem, reaction } from "../district/problems.js";
+import { Problem, reaction, signInNotice } from "../district/problems.js";
 import { Reach } from "../district/reach.js";
 import { announce } from "../dom.js";
 import { Room } from "../exam/room.js";
@@ -204,7 +204,7 @@ export class Visit {
   cannotShow(problem) {
     if (!(problem instanceof Problem || isSealedError(problem))) throw problem;
     // Signed in again, the candidate goes on there.
-    if (problem instanceof Problem && reaction(problem) === "sign-in") return this.signedOut();
+    if (problem instanceof Problem && reaction(problem) === "sign-in") return this.signedOut(signInNotice(problem));
     this.openSittings(problem);
     return announce(this.explain(problem));
   }

@@ -2,7 +2,7 @@
 // every file of the page. At the start only the key is missing then, so a flap of the network at the start harms nobody.
 import { loadAnew } from "../device/page_files.js";
 import { lobbyPause } from "../district/pace.js";
-import { Problem, backOff, reaction } from "../district/problems.js";
+import { Problem, backOff, reaction, signInNotice } from "../district/problems.js";
 import { wait } from "../waiting.js";
 import { needsPaper, paperDelay } from "./rules.js";
 import { waitingWords } from "./words.js";
@@ -55,7 +55,7 @@ export class LobbyWatch {
       } catch (problem) {
         if (!(problem instanceof Problem)) throw problem;
         if (this.#isOver) return;
-        if (reaction(problem) === "sign-in") return visit.signedOut();
+        if (reaction(problem) === "sign-in") return visit.signedOut(signInNotice(problem));
         tries += 1;
         screen.trouble(waitingWords(visit, problem));
         visit.lobby = { tag: null, at: 0 };

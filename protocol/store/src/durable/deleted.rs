@@ -2,15 +2,10 @@
 //! this process lives it can still read the database through its open handle, and rewrites the files from that. Writes
 //! to a deleted file are never acknowledged.
 
-use std::{
-    fs::File,
-    io::{self, Seek},
-    os::unix::fs::MetadataExt,
-    sync::PoisonError,
-};
+use std::{io, os::unix::fs::MetadataExt, sync::PoisonError};
 
 use super::Durable;
-use crate::{directory, whole_file};
+use crate::{directory, held_file, whole_file};
 
 pub(super) const DATABASE_FILE: &str = "db";
 pub(super) const SETTINGS_FILE: &str = "conf";
@@ -19,6 +14,11 @@ impl Durable {
     /// Returns whether the database file was unlinked, so that its data would be lost when this process ends.
     pub fn is_deleted(&self) -> bool {
         self.0.file.metadata().is_ok_and(|file| file.nlink() == 0)
+    }
+
+    /// Returns whether the database file was deleted, renamed or replaced, so that the next start would not open it.
+    pub fn is_displaced(&self) -> bool {
+        held_file::is_displaced(&self.0.file, &self.0.dir.join(DATABASE_FILE))
     }
 
     /// Recreates the files of a deleted database. This handle accepts nothing afterwards, so open the store again.
@@ -30,11 +30,6 @@ impl Durable {
         let dir = &self.0.dir;
         directory::create(dir)?;
         whole_file::replace(&dir.join(SETTINGS_FILE), &self.0.settings)?;
-        let mut database = File::create(dir.join(DATABASE_FILE))?;
-        let mut deleted = &self.0.file;
-        deleted.rewind()?;
-        io::copy(&mut deleted, &mut database)?;
-        database.sync_all()?;
-        directory::sync(dir)
+        held_file::put_back(&self.0.file, &dir.join(DATABASE_FILE))
     }
 }

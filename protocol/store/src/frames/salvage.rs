@@ -2,7 +2,7 @@
 //! their hash.
 //!
 //! sled overwrites what it cannot read when it opens a database. So the raw files are copied aside before each opening,
-//! if their size and the free space allow. The copy is removed once the log has been verified. This module never
+//! if the free space allows. The copy is removed once the log has been verified. This module never
 //! modifies the original files.
 
 use std::{
@@ -27,9 +27,8 @@ use crate::directory;
 /// The subdirectory for the copy of the raw files that is kept while a log is opened.
 const BEFORE: &str = "before";
 
-/// The largest database that is copied before opening. Damaged frames of a larger one must be refetched from the peer
-/// or the centre.
-const BEFORE_BYTES_MAX: u64 = 512 * 1024 * 1024;
+/// The room that the copy leaves for the opening, unless the database itself is smaller than this.
+const SPARE_BYTES: u64 = 128 * 1024 * 1024;
 
 const WINDOW_BYTES: usize = 4 * 1024 * 1024;
 
@@ -169,28 +168,30 @@ fn files_of(database: &Path) -> io::Result<Vec<PathBuf>> {
     Ok(files)
 }
 
-/// Copies the raw files aside before sled touches them, unless they are too large or the disk is too full. An existing
-/// copy is kept: it comes from an opening that did not succeed, and is closer to the original data.
+/// Copies the raw files aside before sled touches them. Fails if the disk has no room for them. An existing copy is
+/// kept: it comes from an opening that did not succeed, and is closer to the original data.
 pub(super) fn save_pre_open_copy(dir: &Path) -> io::Result<()> {
-    let before = dir.join(BEFORE);
+    let (before, unfinished) = (dir.join(BEFORE), dir.join("before.new"));
+    if before.exists() {
+        return Ok(());
+    }
+    if unfinished.exists() {
+        fs::remove_dir_all(&unfinished)?;
+    }
     let files = files_of(&dir.join(DATABASE))?;
     let mut bytes = 0;
     for file in &files {
         bytes += fs::metadata(file)?.len();
     }
     let stat = rustix::fs::statvfs(dir)?;
-    let free = stat.f_bavail.saturating_mul(stat.f_frsize);
-    if before.exists() || bytes > BEFORE_BYTES_MAX || bytes.saturating_mul(2) > free {
-        return Ok(());
-    }
-    let unfinished = dir.join("before.new");
-    if unfinished.exists() {
-        fs::remove_dir_all(&unfinished)?;
+    if stat.f_bavail.saturating_mul(stat.f_frsize) < bytes + bytes.min(SPARE_BYTES) {
+        return Err(io::ErrorKind::StorageFull.into());
     }
     fs::create_dir_all(unfinished.join("blobs"))?;
     for file in &files {
         let place = file.strip_prefix(dir.join(DATABASE)).map_err(io::Error::other)?;
-        fs::copy(file, unfinished.join(place))?;
+        // Half a copy would take the room that the opening needs.
+        fs::copy(file, unfinished.join(place)).inspect_err(|_| drop(fs::remove_dir_all(&unfinished)))?;
     }
     fs::rename(&unfinished, &before)
 }
@@ -244,6 +245,27 @@ mod tests {
         let salvage = Salvage::of(&dir).unwrap();
         let lost = frames.len() - salvage.len();
         assert!(lost <= 1, "{lost} of {} frames were not found", frames.len());
+    }
+
+    #[test]
+    fn only_the_free_room_limits_the_copy() {
+        let place = tempfile::tempdir().unwrap();
+        let dir = place.path();
+        fs::create_dir(dir.join(DATABASE)).unwrap();
+        // The file is sparse, so it takes no room itself.
+        let database = File::create(dir.join(DATABASE).join("db")).unwrap();
+        let stat = rustix::fs::statvfs(dir).unwrap();
+        database.set_len(stat.f_blocks * stat.f_frsize).unwrap();
+        let refusal = save_pre_open_copy(dir).unwrap_err();
+        assert_eq!(refusal.kind(), io::ErrorKind::StorageFull);
+        assert_eq!(fs::read_dir(dir).unwrap().count(), 1);
+
+        database.set_len(513 << 20).unwrap();
+        save_pre_open_copy(dir).unwrap();
+        assert_eq!(
+            fs::metadata(dir.join(BEFORE).join("db")).unwrap().len(),
+            513 << 20
+        );
     }
 
     #[test]

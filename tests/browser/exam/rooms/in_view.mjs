@@ -30,7 +30,7 @@ test("the exam's screens keep in view what a candidate needs", async (t) => {
     await step("the keyboard's focus is never under a bar", tabsAround);
     await step("the banner follows two fingers", pinches);
     await step("saving the answers file is confirmed", savesTheFile);
-    await person.context.unroute("**/api/**");
+    await step("the time and the connection's return are heard while a dialog is open", hearsInADialog);
     await allSaved(person.page);
     await step("the number of unanswered questions is heard before handing in", hearsWhatIsOpen);
     await person.hasReceipt();
@@ -234,4 +234,36 @@ async function hearsWhatIsOpen(person) {
   const session = await person.context.newCDPSession(person.page);
   const { nodes } = await session.send("Accessibility.getFullAXTree");
   assert.match(nodes.find(({ role }) => role?.value === "dialog").description.value, /^Questions without an answer: 2\./u);
+}
+
+/** The browser's accessibility tree is asked, because an inert live region still has its text. */
+async function hearsInADialog(person) {
+  const { page, context } = person;
+  const session = await context.newCDPSession(page);
+  const isHeard = async (words) => {
+    await page.waitForFunction((text) => document.querySelector("#announcer").textContent.includes(text), words);
+    const { nodes } = await session.send("Accessibility.getFullAXTree");
+    const live = nodes.filter(({ ignored, properties }) => !ignored && properties?.some(({ name }) => name === "live"));
+    const said = nodes.filter(({ parentId }) => live.some(({ nodeId }) => nodeId === parentId));
+    assert.ok(said.some(({ name }) => name?.value.includes(words)), `"${words}" is in no live region`);
+  };
+  // No node answers, so the page goes by its own clock.
+  const putForward = (seconds) => page.evaluate((ms) => {
+    const now = performance.now.bind(performance);
+    performance.now = () => now() + ms;
+  }, seconds * 1000);
+  // The banner's note about the file lapses first, or it would be spoken in the same moment as the time.
+  await putForward(60);
+  await page.locator("#banner [data-file]").waitFor({ state: "detached" });
+  await resize(page, SIZES[0]);
+  await person.until("review");
+  await person.press("[data-do=submit]");
+  await page.locator("dialog[open]").waitFor();
+  const left = (await page.locator("[role=timer]").textContent()).split(":").reduce((sum, part) => sum * 60 + Number(part), 0);
+  await putForward(left - 290);
+  await isHeard("Minutes left: 5");
+  await context.unroute("**/api/**");
+  await isHeard(await page.locator("#banner [data-connection=back] b").textContent());
+  await page.keyboard.press("Escape");
+  await person.until("item");
 }

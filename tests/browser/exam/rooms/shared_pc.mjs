@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { NODE, somebodyAt, tell, unlock } from "../../drivers/hall.mjs";
+import { NODE, board, fileWith, somebodyAt, tell, unlock } from "../../drivers/hall.mjs";
 import { allSaved, question, telling, withDevices } from "../../drivers/page.mjs";
 import { Person } from "../../drivers/person.mjs";
 import { eventually } from "../../drivers/waiting.mjs";
@@ -139,11 +139,30 @@ test("answers whose tokens no node takes any more wait for their candidate, who 
       await person.until("item");
       await person.seesAllGiven();
       await allSaved(person.page);
+      await getsNewCode(person);
       await person.hasReceipt();
     });
     tell(person);
   });
 });
+
+/** The answer that waited goes out under the earlier token. The new code then leads back into the exam, without an unlock. */
+async function getsNewCode(person) {
+  const { candidate, context, page, url } = person;
+  await cut(context);
+  await person.answers();
+  await person.isSafe("device");
+  const codes = `${fileWith("new-code", "")}.csv`;
+  await board("candidate", "correct", String(candidate), "--new-code", codes);
+  [person.code] = /(?:[A-Z2-9]{4}-){3}[A-Z2-9]{4}/u.exec(readFileSync(codes, "utf8"));
+  const body = JSON.stringify({ candidate, access_code: person.code });
+  await eventually("the node knows the new code", async () => (await fetch(`${url}api/v1/sign-in`, { method: "POST", body })).ok);
+  await heal(context);
+  await page.getByText("There is a new access code").waitFor();
+  await keeps(page, ({ attempts, outbox }) => attempts === 1 && outbox === 0);
+  await person.until("item");
+  await person.seesAllGiven();
+}
 
 test("whose exam it is can always be seen; a reload does not ask, and who is not meant gets out", async () => {
   await withDevices(async ({ device }) => {

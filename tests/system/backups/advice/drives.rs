@@ -43,7 +43,7 @@ pub(super) async fn trouble(board: &Cluster, drive: &Drive, spare: &Drive) -> Re
 
 impl Drives<'_> {
     async fn none_is_named(&self, drive: &Drive) -> Result<()> {
-        let advice = ["None was made on this machine", "backup --follow FOLDER"];
+        let advice = ["no backup file was made", "backup --follow FOLDER"];
         care::says(async || self.doctor().await, &advice).await?;
         self.name(drive).await?;
         care::says(async || self.doctor().await, &["It is kept current in"]).await

@@ -132,7 +132,7 @@ impl Restores<'_> {
     async fn restore(&self, pc: &mut Pc, backup: &Path) -> Result<()> {
         let [restore, with] = ["--restore", "--cluster-key"].map(Path::new);
         let said = pc.serve(&[restore, backup, with, self.key]).await?;
-        ensure!(said.contains("This PC has no backup yet"), "{said}");
+        ensure!(said.contains("This PC has no backup on a drive yet"), "{said}");
         Ok(())
     }
 }

@@ -4,7 +4,7 @@ use serde::Serialize;
 
 use super::PendingRequest;
 use crate::{
-    ChangedMark, KeyPreview, OutstandingSite,
+    KeyPreview, OutstandingSite, RequestedMark,
     close::closings::{ClosingPreview, ExceptionPreview},
     exam_day::amendments::AmendmentPreview,
     machines::zone::ZonePreview,
@@ -23,8 +23,9 @@ macro_rules! previews {
         #[serde(untagged)]
         pub enum ActPreview {
             $($(#[$doc])* $variant(Box<$type>),)*
-            /// The marks that an officer enters under another person's name.
-            Marks(Vec<ChangedMark>),
+            /// The marks that an officer enters under another person's name, or that a moderator gives against both
+            /// markers.
+            Marks(Vec<RequestedMark>),
         }
 
         $(impl From<$type> for ActPreview {

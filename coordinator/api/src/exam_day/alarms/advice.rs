@@ -19,6 +19,7 @@ impl Alarm {
             Kind::SittingsLost { .. } => ". `parikshactl sitting lost` shows them, `parikshactl sitting take-back NUMBER` plans one again as it was".into(),
             Kind::ClosingLost { exam: Some(exam), .. } => format!(". If `parikshactl sitting lost` shows sittings of it, take those back first. Then take the closing back from the board's copy: `parikshactl exam take-back {exam} DIR`"),
             Kind::ClosingLost { exam: None, .. } => ". Create the exam under its old name, and take back what `parikshactl sitting lost` shows. Then take the closing back from the board's copy: `parikshactl exam take-back EXAM DIR`".into(),
+            Kind::ResultOutdated { exam, .. } => format!(". Publish a revised result: `parikshactl exam publish {exam} --stage correction --note TEXT`"),
             Kind::CorrectionNotScheduled { exam, publication } => format!(". This ends when it goes live. If it has no time yet, put it there: `parikshactl portal schedule {exam} {publication} --at now`"),
             Kind::WildcardAddress { .. } if is_node => ": give `pariksha-node move` there".into(),
             Kind::CertificateEnds { cause: Cause::NotRenewed, .. } if is_node => ". Give it a line to the main server, or carry a file: `pariksha-node renew request` there begins that".into(),

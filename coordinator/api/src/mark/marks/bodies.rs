@@ -79,6 +79,19 @@ pub struct ChangedMark {
     pub to: String,
 }
 
+/// A mark that waits for a second officer, with what that officer needs to judge it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct RequestedMark {
+    /// The script, and this person's mark before and after. `from` is empty if they have given none.
+    #[serde(flatten)]
+    pub change: ChangedMark,
+    /// What the candidate wrote. Null if the script is no longer any candidate's response.
+    pub response: Option<String>,
+    /// For a moderator's mark, what the two markers gave, such as `3/10`.
+    pub markers: Vec<String>,
+}
+
 /// The result of withdrawing a person's marks.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]

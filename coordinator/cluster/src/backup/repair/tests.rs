@@ -108,7 +108,7 @@ impl Drive {
 
 /// Runs some rounds of the search and the maintainer, and returns the status after them.
 fn tend(backup: &ContinuousBackup) -> BackupStatus {
-    let target = backup.target().unwrap();
+    let target = backup.target();
     let mut search = Search::new(backup, &target);
     let maintainer = Maintainer::new(backup, target.clone(), 1, CancellationToken::new());
     for _ in 0..4 {
@@ -141,7 +141,7 @@ async fn a_repair_searches_every_series_and_copy_once() {
     exam.archive();
 
     let backup = drive.name(exam.centre());
-    let (target, files) = (backup.target().unwrap(), exam.files());
+    let (target, files) = (backup.target(), exam.files());
     let mut search = Search::new(&backup, &target);
     assert_eq!(search.look().unwrap(), 0, "nothing is damaged");
     let bytes = lose(&exam, &files[0]);

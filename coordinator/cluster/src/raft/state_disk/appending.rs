@@ -119,6 +119,7 @@ impl StateDisk {
         &self,
         records: impl FnOnce() -> Result<Vec<Record<Bytes>>, StateDiskError>,
     ) -> Result<(), StateDiskError> {
+        self.check_journal_length()?;
         let mut current = self.journals.tail();
         let records = records()?;
         if records.is_empty() {

@@ -1,10 +1,14 @@
 //! Shrinks the database at startup, by copying it. sled reuses the space of removed rows, but hardly ever shortens its
 //! file.
 //!
-//! The copy is made in `DIR.new`. Then `DIR` is renamed to `DIR.old`, the copy is renamed to `DIR`, and `DIR.old` is
-//! deleted.
+//! The copy is made in `DIR.shrinking`. Then `DIR` is renamed to `DIR.before-shrinking`, the copy is renamed to `DIR`,
+//! and the former is deleted. Up to 0.8.0 they were `DIR.new` and `DIR.old`, which people also call their own copies. So
+//! folders with those names are never deleted.
 
-use std::{fs, io, path::Path};
+use std::{
+    fs, io,
+    path::{Path, PathBuf},
+};
 
 use protocol::codec;
 use store::{
@@ -19,11 +23,26 @@ use super::{BULK_BYTES, FRAME, FREED, StateDiskError};
 /// three times their own size in the file.
 const FREED_DIVISOR: u64 = if cfg!(test) { 1000 } else { 8 };
 
+/// The extensions of the copy and of the database that it replaces, now and up to 0.8.0.
+const EXTENSIONS: [[&str; 2]; 2] = [["shrinking", "before-shrinking"], ["new", "old"]];
+
+/// Returns whether [`open`] would find a database, rather than create one.
+pub(in crate::raft) fn has_database(dir: &Path) -> bool {
+    Durable::exists(dir) || finished_copy(dir).is_some()
+}
+
+/// Returns the copy of a compaction that was interrupted between its two renames.
+fn finished_copy(dir: &Path) -> Option<PathBuf> {
+    let pairs = EXTENSIONS.map(|pair| pair.map(|extension| dir.with_extension(extension)));
+    let is_interrupted = |[new, old]: &[PathBuf; 2]| !dir.exists() && new.exists() && old.exists();
+    pairs.into_iter().find(is_interrupted).map(|[new, _]| new)
+}
+
 /// Opens the database, compacting it first if that is due. If the copy fails, the database is used unchanged.
 pub(super) fn open(dir: &Path, settings: &store::Settings) -> Result<Durable, StateDiskError> {
-    let (new, old) = (dir.with_extension("new"), dir.with_extension("old"));
-    if !dir.exists() && old.exists() && new.exists() {
-        rename(&new, dir)?;
+    let [new, old] = EXTENSIONS[0].map(|extension| dir.with_extension(extension));
+    if let Some(copy) = finished_copy(dir) {
+        rename(&copy, dir)?;
     }
     let store = Durable::open(dir, settings)?;
     remove(&old)?;

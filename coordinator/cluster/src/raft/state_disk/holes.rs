@@ -48,6 +48,13 @@ impl StateDisk {
         logs.into_iter().try_for_each(|log| self.enter_holes(log))
     }
 
+    /// Ends the newest journal if it was shortened in place, and enters what it has lost as holes. Its handle cannot
+    /// bring those bytes back, and the next append would hide the loss.
+    pub(in crate::raft) fn check_journal_length(&self) -> Result<(), StateDiskError> {
+        let shortened = self.journals.tail().take_if(|tail| tail.is_shortened());
+        shortened.map_or(Ok(()), |_| self.check_journals())
+    }
+
     pub(super) fn enter_holes(&self, log: LogId) -> Result<(), StateDiskError> {
         let ends = self.log_ends.lock().unwrap_or_else(PoisonError::into_inner);
         let end = ends.get(&log).copied().unwrap_or_default();

@@ -58,6 +58,13 @@ impl Location {
     }
 }
 
+impl Tail {
+    /// Returns whether somebody has truncated the file, as `cp` does when it writes an older copy over it.
+    pub(super) fn is_shortened(&self) -> bool {
+        self.file.metadata().is_ok_and(|file| file.len() < self.bytes)
+    }
+}
+
 impl Journals {
     /// Reads a journal from the disk, and indexes the intact runs that `is_wanted` selects.
     pub(super) fn load(
@@ -78,9 +85,8 @@ impl Journals {
         Ok(())
     }
 
-    /// Cuts a journal off after `bytes`, and returns it as the one to append to.
-    pub(super) fn truncate(&self, segment: SegmentNumber, file: Arc<File>, bytes: u64) -> io::Result<Tail> {
-        self.retain(|run| run.run.segment != segment || run.run.end() <= bytes);
+    /// Returns the journal whose file is `bytes` long as the one to append to.
+    pub(super) fn resume(&self, segment: SegmentNumber, file: Arc<File>, bytes: u64) -> io::Result<Tail> {
         file.set_len(bytes)?;
         file.sync_all()?;
         self.index().files.insert(segment, file.clone());

@@ -37,6 +37,8 @@ pub(crate) struct ArchiveRepair {
     /// The files still to be repaired.
     files: BTreeMap<FileKey, Collected>,
     pending_bytes: usize,
+    /// The repaired files that were not there before.
+    pub(in crate::raft) created: Vec<PathBuf>,
 }
 
 /// The frames that were offered for one file.
@@ -85,6 +87,7 @@ impl ArchiveRepair {
             disk: disk.clone(),
             files: spans.into_iter().map(file).collect(),
             pending_bytes: 0,
+            created: Vec::new(),
         }
     }
 
@@ -116,6 +119,8 @@ impl ArchiveRepair {
         if is_complete && let Some(mut file) = self.files.remove(&key) {
             self.pending_bytes -= file.bytes;
             file.chained.reverse();
+            let path = self.disk.archive.own_path(file.span);
+            self.created.extend((!path.exists()).then_some(path));
             self.disk.archive.write(file.span, &file.chained)?;
             let entry = ArchiveEntry {
                 is_damaged: false,

@@ -17,7 +17,7 @@ use protocol::{
     ids::{LogId, Sequence},
     watermark::Watermark,
 };
-use store::{durable::Batch, whole_file};
+use store::{durable::Batch, held_file, whole_file};
 
 use super::{
     SEGMENT, StateDisk, StateDiskError,
@@ -77,13 +77,13 @@ impl StateDisk {
         Ok(())
     }
 
-    /// Makes the stored frames agree with the rows' `watermarks`, once at a start. It cuts off the newest journal after
-    /// the last run that the rows count, and enters each gap as a [hole](super::holes).
+    /// Makes the stored frames agree with the rows' `watermarks`, once at a start. It ignores the newest journal after
+    /// the last run that the rows count, and enters each gap as a [hole](super::holes). It changes no file.
     pub(in crate::raft) fn settle(
         &self,
         watermarks: &BTreeMap<LogId, Watermark>,
     ) -> Result<(), StateDiskError> {
-        if let Some((segment, file)) = self.journals.files().pop_last() {
+        if let Some((segment, _)) = self.journals.files().pop_last() {
             let runs = self.journals.runs_in(segment).into_iter();
             let counted = runs.filter(|run| {
                 watermarks
@@ -91,8 +91,8 @@ impl StateDisk {
                     .is_some_and(|end| run.first <= end.sequence)
             });
             let bytes = counted.map(|run| run.run.end()).max().unwrap_or_default();
-            let tail = self.journals.truncate(segment, file, bytes);
-            *self.journals.tail() = Some(tail.map_err(self.io_error(segment))?);
+            self.journals
+                .retain(|run| run.run.segment != segment || run.run.end() <= bytes);
         }
         if self.is_journalling() {
             let journalled = self
@@ -111,6 +111,19 @@ impl StateDisk {
                 self.expect_frames_to(log, watermarks.get(&log).copied().unwrap_or_default());
                 self.enter_holes(log)?;
             }
+        }
+        Ok(())
+    }
+
+    /// Sets aside what [`Self::settle`] ignores of the newest journal, and goes on writing there. Call it once the start
+    /// can no longer be refused. Repairs search what was set aside, so newer rows that turn up get their frames back.
+    pub(in crate::raft) fn resume_journal(&self) -> Result<(), StateDiskError> {
+        if let Some((segment, file)) = self.journals.files().pop_last() {
+            let runs = self.journals.runs_in(segment);
+            let bytes = runs.iter().map(|run| run.run.end()).max().unwrap_or_default();
+            let tail = held_file::cut(&file, &self.archive.segment_path(segment), bytes)
+                .and_then(|()| self.journals.resume(segment, file, bytes));
+            *self.journals.tail() = Some(tail.map_err(self.io_error(segment))?);
         }
         Ok(())
     }
@@ -134,7 +147,7 @@ impl StateDisk {
                 .mode(0o600)
                 .open(&path)?;
             whole_file::sync_parent(&path)?;
-            self.journals.truncate(segment, Arc::new(file), 0)
+            self.journals.resume(segment, Arc::new(file), 0)
         };
         create().map_err(self.io_error(segment))
     }

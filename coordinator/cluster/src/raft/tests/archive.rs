@@ -225,15 +225,15 @@ fn frames_are_read_while_they_move_and_after_an_interrupted_compaction() {
             .count()
     };
     let before = used_bytes();
-    fs::create_dir(dir.with_extension("new")).unwrap();
-    fs::write(dir.with_extension("new").join("db"), "half a copy").unwrap();
+    fs::create_dir(dir.with_extension("shrinking")).unwrap();
+    fs::write(dir.with_extension("shrinking").join("db"), "half a copy").unwrap();
     reads_all(&open());
     assert!(used_bytes() < before / 10);
-    fs::rename(&dir, dir.with_extension("new")).unwrap();
-    fs::create_dir(dir.with_extension("old")).unwrap();
+    fs::rename(&dir, dir.with_extension("shrinking")).unwrap();
+    fs::create_dir(dir.with_extension("before-shrinking")).unwrap();
     let disk = open();
     reads_all(&disk);
-    assert!(!dir.with_extension("old").exists());
+    assert!(!dir.with_extension("before-shrinking").exists());
 
     let (file, span) = (
         files(data.path()).remove(0),

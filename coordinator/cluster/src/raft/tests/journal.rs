@@ -1,5 +1,8 @@
 //! Once the upgrade is finished, frames go to the journal. Whatever happens to its files, a coordinator ends up with all.
 
+mod displaced;
+mod refusals;
+
 use std::{
     fs,
     path::{Path, PathBuf},
@@ -372,23 +375,6 @@ async fn a_peer_makes_up_for_damage_while_a_coordinator_runs_and_at_its_start() 
     })
     .await;
     eventually("it has taken everything from the others", || exam.has_all(3)).await;
-    exam.cluster.stop_all().await;
-}
-
-#[tokio::test(flavor = "multi_thread", worker_threads = 4)]
-async fn deleted_segments_are_written_anew_from_their_open_files() {
-    let mut exam = OpenExam::new(1).await;
-    exam.deliver(2).await;
-    exam.seal(1);
-    exam.deliver(2).await;
-    exam.purge_log().await;
-    let files = exam.cluster.centre(1).files();
-    assert!(!files.are_deleted());
-    fs::remove_dir_all(exam.cluster.data(1).join("archive")).unwrap();
-    assert!(files.put_back(Instant(0)).unwrap());
-    drop(files);
-    exam.restart(1, |_| {}).await;
-    assert!(exam.has_all(1));
     exam.cluster.stop_all().await;
 }
 

@@ -16,6 +16,7 @@ use crate::raft::{
     snapshot::Spool,
     state_machine::{EvictionPolicy, Machine},
     types::TypeConfig,
+    wal::Wal,
 };
 
 struct Fresh;
@@ -23,7 +24,7 @@ struct Fresh;
 impl StoreBuilder<TypeConfig, LogStore, Machine, TempDir> for Fresh {
     async fn build(&self) -> Result<(TempDir, LogStore, Machine), StorageError<TypeConfig>> {
         let dir = tempfile::tempdir().unwrap();
-        let log = LogStore::open(&dir.path().join("raft"), 4096).unwrap();
+        let log = LogStore::new(Wal::open(&dir.path().join("raft"), 4096).unwrap());
         let settings = store::Settings::default().with_cache_bytes(1 << 20);
         let eviction_policy = EvictionPolicy::new(Arc::new(SystemClock), &RaftSettings::default());
         let machine = Machine::open(

@@ -103,8 +103,8 @@ impl Wal {
         let (_, segment) = self.last_segment();
         let synced = segment.file.sync_data();
         let kept = synced.and_then(|()| {
-            if segment.is_deleted() {
-                return Err(io::Error::other("the file was deleted"));
+            if segment.is_displaced() {
+                return Err(io::Error::other("the file was deleted or replaced"));
             }
             Ok(())
         });

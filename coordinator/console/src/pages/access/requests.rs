@@ -113,6 +113,7 @@ pub(crate) async fn approve(cx: Context) -> PageResult {
         ActKind::Publication => in_exam("/publications"),
         ActKind::Debarment => crate::pages::prepare::debarments::ADDRESS.into(),
         ActKind::Zone => crate::pages::machines::zone::ADDRESS.into(),
+        ActKind::Links => "/portal".into(),
         ActKind::Sharing => "/banks".into(),
         ActKind::NodeRemoval => "/machines".into(),
         ActKind::Dismissal if asked.exam.is_some() => in_exam("/cases"),

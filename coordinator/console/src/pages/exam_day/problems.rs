@@ -1,7 +1,7 @@
 //! Describes a problem for the board: how candidates are affected, whom to call, and the next step.
 
 use ops_api::{
-    Alarm, AlarmKind as Kind, Severity, TroubledVenue, VenueCause as Cause,
+    Alarm, AlarmKind as Kind, AlarmPlace, Severity, TroubledVenue, VenueCause as Cause,
     access::accounts::Profile,
     exam_day::overview::{Overview, Problem},
 };
@@ -26,6 +26,7 @@ pub(crate) fn all<'a>(cx: &Context, overview: &'a Overview) -> Vec<ProblemView<'
         let alarm = &problem.alarm;
         let district = alarm.place.district.as_ref().map(|named| named.name.as_str());
         let (title, advice) = words(problem, overview);
+        let title = with_sitting(title, problem, overview);
         let mark = match alarm.kind {
             Kind::CutWhileSitting { .. }
             | Kind::CutBeforeStart { .. }
@@ -37,7 +38,7 @@ pub(crate) fn all<'a>(cx: &Context, overview: &'a Overview) -> Vec<ProblemView<'
             _ if alarm.severity == Severity::Critical => "act",
             _ => "look",
         };
-        let step = portal_step(&alarm.kind).or_else(|| step(problem, overview, district.unwrap_or_default()));
+        let step = result_step(&alarm.kind).or_else(|| step(problem, overview, district.unwrap_or_default()));
         let is_own_backup = matches!(alarm.kind, Kind::BackupTrouble { .. }) && cx.installation().one_pc;
         let step = step.or_else(|| is_own_backup.then(|| ("/one-pc".into(), t("common.details"))));
         let step = venues_step(alarm).or(step.filter(|_| cx.may(Permission::Officers)));
@@ -80,6 +81,22 @@ pub(crate) fn label(problem: &Problem, overview: &Overview) -> String {
     let mut named = problem.alarm.place.sitting.clone().unwrap_or_default();
     crate::pages::labels::relabel(&mut named.name, named.id, &overview.sittings);
     named.name
+}
+
+/// Adds the sitting to a problem's title if its district has problems in other sittings too.
+fn with_sitting(title: String, problem: &Problem, overview: &Overview) -> String {
+    let (own, sitting) = (&problem.alarm.place, label(problem, overview));
+    let id = |place: &AlarmPlace| place.sitting.as_ref().map(|named| named.id);
+    let mut places = overview.problems.iter().map(|other| &other.alarm.place);
+    let has_others =
+        places.any(|other| other.district == own.district && id(other).is_some() && id(other) != id(own));
+    if !has_others || title.contains(&sitting) {
+        return title;
+    }
+    t("problems.what_in_sitting")
+        .with("what", title)
+        .with("sitting", sitting)
+        .into()
 }
 
 fn words(problem: &Problem, overview: &Overview) -> (String, String) {
@@ -138,10 +155,6 @@ fn words(problem: &Problem, overview: &Overview) -> (String, String) {
             t("problems.coordinator_does_not_answer").with("coordinator", &alarm.place),
             t("problems.centre_works_while_most"),
         ),
-        Kind::CorrectionNotScheduled { exam, .. } => (
-            t("problems.correction_is_not_on_portal").with("exam", exam),
-            t("portal.correction_is_not_seen"),
-        ),
         Kind::AnswersOutstanding { candidates, .. } => (
             t("problems.answers_of_sitting_outstanding").with("sitting", sitting),
             t("problems.count_candidates_advice")
@@ -149,9 +162,24 @@ fn words(problem: &Problem, overview: &Overview) -> (String, String) {
                 .with("advice", t("problems.needs_line_or_logs")),
         ),
         Kind::Venues { cause, venues } => return of_venues(*cause, venues, alarm.since, now),
-        _ => return quoted(alarm),
+        other => return of_result(other).unwrap_or_else(|| quoted(alarm, overview)),
     };
     (title.into(), advice.into())
+}
+
+fn of_result(kind: &Kind) -> Option<(String, String)> {
+    let (title, advice) = match kind {
+        Kind::ResultOutdated { exam, .. } => (
+            t("problems.result_of_exam_has_changed").with("exam", exam),
+            t("problems.old_result_stays_valid"),
+        ),
+        Kind::CorrectionNotScheduled { exam, .. } => (
+            t("problems.correction_is_not_on_portal").with("exam", exam),
+            t("portal.correction_is_not_seen"),
+        ),
+        _ => return None,
+    };
+    Some((title.into(), advice.into()))
 }
 
 fn of_venues(cause: Cause, venues: &[TroubledVenue], since: Option<i64>, now: i64) -> (String, String) {
@@ -237,12 +265,16 @@ fn venues_step(alarm: &Alarm) -> Option<(String, Text)> {
 }
 
 /// Returns a title and advice that quote the alarm's own text, which the engineer needs.
-fn quoted(alarm: &Alarm) -> (String, String) {
+fn quoted(alarm: &Alarm, overview: &Overview) -> (String, String) {
+    let own_disk = overview.status.own_disk_backup.as_ref();
     let (title, advice) = match &alarm.kind {
         Kind::NodeNotReady { reasons } => (
             t("problems.node_is_not_ready").with("node", &alarm.place),
             reasons.join("; "),
         ),
+        Kind::BackupTrouble { folder, problem } if own_disk.is_some_and(|own| own.folder == *folder) => {
+            (t("problems.backup_needs_drive"), problem.clone())
+        }
         Kind::BackupTrouble { folder, problem } => (
             t("problems.backup_needs_attention").with("folder", folder),
             problem.clone(),
@@ -259,9 +291,12 @@ fn quoted(alarm: &Alarm) -> (String, String) {
     (title.into(), advice.sentence())
 }
 
-fn portal_step(kind: &Kind) -> Option<(String, Text)> {
+fn result_step(kind: &Kind) -> Option<(String, Text)> {
     match kind {
         Kind::PortalTrouble { .. } => Some(("/portal".into(), t("common.details"))),
+        Kind::ResultOutdated { exam, .. } => {
+            Some((format!("/exams/{exam}/publications"), t("steps.publish")))
+        }
         Kind::CorrectionNotScheduled { exam, publication } => Some((
             format!("/exams/{exam}/publications/{publication}/schedule"),
             t("problems.schedule_it"),
@@ -282,12 +317,17 @@ fn step(problem: &Problem, overview: &Overview, district: &str) -> Option<(Strin
             terms.district == district
                 && (terms.late_ms > 0 || terms.more_time_ms > 0 || terms.reserve.is_some())
         });
+    let own = problem.alarm.place.district.as_ref().map(|named| named.id);
+    let mut rows = overview.status.sittings.iter();
+    let is_sat =
+        rows.any(|row| (row.sitting, Some(row.district.into())) == (sitting, own) && row.counts.open > 0);
     let district = district.percent_encoded();
     let change = |kind| format!("/sittings/{sitting}?change={kind}&district={district}#change");
     Some(match &problem.alarm.kind {
         Kind::CutBeforeStart { .. } | Kind::CutWhileSitting { .. } | Kind::DistrictNotKnown if needs_code => {
             (format!("/sittings/{sitting}/codes"), t("problems.read_code"))
         }
+        Kind::DistrictNotKnown if is_sat => (change("more-time"), t("problems.more_time")),
         Kind::NobodyBegan { .. } | Kind::CutBeforeStart { .. } | Kind::DistrictNotKnown => {
             (change("start-late"), t("problems.start_late"))
         }

@@ -51,11 +51,11 @@ impl<'a> Summary<'a> {
             () if counts.expected > 0 && counts.handed_in == counts.expected => {
                 (t("summary.all_have_handed_in"), false)
             }
-            () if now < row.ends() => (
+            () if now < row.ends() && !row.is_closed => (
                 t("summary.closes_in_length").with("length", (row.ends() - now).length()),
                 true,
             ),
-            () if counts.sitting > 0 => (
+            () if counts.sitting > 0 && !row.is_closed => (
                 t("summary.count_still_sitting").count(counts.sitting.grouped()),
                 true,
             ),

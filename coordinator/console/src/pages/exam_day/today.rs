@@ -259,6 +259,9 @@ fn headline(overview: &Overview, problems: &[ProblemView<'_>], irregularities: u
         Some(first) if first.problem.alarm.place.sitting.is_some() => {
             t("today.count_problems_approve_paper").count(count.grouped())
         }
+        Some(first) if matches!(first.problem.alarm.kind, AlarmKind::ResultOutdated { .. }) => {
+            t("today.count_problems_revise").count(count.grouped())
+        }
         Some(first) if matches!(first.problem.alarm.kind, AlarmKind::CorrectionNotScheduled { .. }) => {
             t("today.count_problems_schedule").count(count.grouped())
         }

@@ -12,7 +12,7 @@ use ops_api::{
         class_tests::{AddLatecomers, ListedName},
         exams::{ExamAction, ExamRow},
         registrations::{CorrectRegistration, Correction},
-        slips::{ListSlips, RenewSlip, Slip},
+        slips::{ListSlips, RenewSlip, RenewSlips, Slip},
     },
     publish::class_marks::roll_order,
 };
@@ -188,6 +188,13 @@ pub(crate) async fn renew(cx: Context) -> PageResult {
     code.ok_or_else(|| ServiceError::bad_request(t("tests.slip_cannot_be_renewed")))?;
     let to = format!("/exams/{}/slips?only={candidate}", exam.name);
     Ok(Reply::done(to, t("slips.is_renewed")))
+}
+
+pub(crate) async fn renew_all(cx: Context) -> PageResult {
+    let exam = named(&cx).await?.name;
+    let renewed = cx.call(RenewSlips { exam: exam.clone() }).await?;
+    let done = t("tests.count_have_new_codes").count(renewed.len());
+    Ok(Reply::done(format!("/exams/{exam}/slips"), done))
 }
 
 pub(crate) async fn replace_hall_code(cx: Context) -> PageResult {

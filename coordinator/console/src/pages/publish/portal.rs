@@ -4,8 +4,9 @@ pub(crate) mod schedule;
 
 use ops_api::prepare::board::{GetBoard, LANGUAGES};
 use ops_api::publish::portal::{
-    InvitePortal, ListNotices, ListPortals, NewNotice, NewPortal, PortalAddress, PortalFileState,
-    PortalInvitation, PortalNoticeRow, PortalRow, PostNotice, RemoveNotice, RemovePortal,
+    ApprovePortalLinks, InvitePortal, LinkAddresses, ListNotices, ListPortalLinks, ListPortals, NewNotice,
+    NewPortal, PortalAddress, PortalFileState, PortalInvitation, PortalLink, PortalNoticeRow, PortalRow,
+    PostNotice, RemoveNotice, RemovePortal,
 };
 
 use crate::{pages::prepare::exams::medium, prelude::*};
@@ -15,6 +16,7 @@ use crate::{pages::prepare::exams::medium, prelude::*};
 struct PortalPage<'a> {
     cx: &'a Context,
     portals: Vec<PortalRow>,
+    links: Vec<PortalLink>,
     notices: Vec<PortalNoticeRow>,
     /// A message that names the details which the board has yet to enter about itself, if any.
     board_lacks: Option<String>,
@@ -41,6 +43,10 @@ fn status(portal: &PortalRow) -> (&'static str, Text) {
     }
 }
 
+fn waits(links: &[PortalLink]) -> bool {
+    links.iter().any(|one| !one.is_approved)
+}
+
 fn file_status(state: impl std::borrow::Borrow<PortalFileState>) -> (&'static str, Text) {
     match state.borrow() {
         PortalFileState::Held => ("ok", t("portal.has_it")),
@@ -52,12 +58,14 @@ fn file_status(state: impl std::borrow::Borrow<PortalFileState>) -> (&'static st
 
 pub(crate) async fn page(cx: Context) -> PageResult {
     let (portals, notices) = (cx.call(ListPortals {}).await?, cx.call(ListNotices {}).await?);
+    let links = cx.call(ListPortalLinks {}).await?;
     let board_lacks = cx.call(GetBoard {}).await?.missing();
     Reply::page(
         t("portal.portal"),
         &PortalPage {
             cx: &cx,
             portals,
+            links,
             notices,
             board_lacks,
         },
@@ -88,6 +96,13 @@ pub(crate) async fn remove(cx: Context) -> PageResult {
     })
     .await?;
     Ok(Reply::done("", done))
+}
+
+pub(crate) async fn approve_links(cx: Context) -> PageResult {
+    let body = LinkAddresses {
+        urls: cx.form.all("url"),
+    };
+    Ok(Reply::decided("", &cx.call(ApprovePortalLinks { body }).await?))
 }
 
 pub(crate) async fn post_notice(cx: Context) -> PageResult {

@@ -65,7 +65,7 @@ fn width(column: &Column) -> u16 {
         Content::Sentences => (40, 50),
         Content::Words if column.cells.iter().any(|cell| !cell.pictures.is_empty()) => (24, 24),
         Content::Words => (12, 20),
-        _ => (8, 14),
+        Content::Value => (8, 14),
     };
     u16::try_from(longest.unwrap_or(0) + 2).map_or(most, |longest| longest.clamp(least, most))
 }

@@ -17,7 +17,6 @@ use crate::{
 
 /// The content of one cell. It is always text, never a number or a spreadsheet's formula.
 #[derive(Clone, Default)]
-#[non_exhaustive]
 pub struct Cell {
     /// The text, in parts that each have one style.
     pub runs: Vec<Run>,
@@ -27,7 +26,6 @@ pub struct Cell {
 
 /// A part of a cell's text that has one style. It is never empty.
 #[derive(Clone)]
-#[non_exhaustive]
 pub struct Run {
     /// The text, with `\n` at the ends of lines.
     pub text: String,

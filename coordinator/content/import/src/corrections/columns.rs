@@ -14,7 +14,6 @@ use crate::{
 };
 
 /// A column with its cells, one for each row.
-#[non_exhaustive]
 pub struct Column {
     /// The column's name, as the table reader knows it.
     pub header: String,
@@ -26,7 +25,6 @@ pub struct Column {
 
 /// What the cells of a column contain.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Content {
     /// Why the row is refused.
     Problem,

@@ -39,7 +39,6 @@ pub struct LineId(u64);
 /// to the question that begins on the line.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(into = "String", try_from = "String")]
-#[non_exhaustive]
 pub enum Decision {
     /// A question begins here, with or without a number.
     Question,
@@ -77,7 +76,6 @@ pub enum Decision {
 /// The role that the importer gave to a line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Role {
     /// The first line of a question.
     Question,
@@ -120,7 +118,6 @@ enum Subject {
 
 /// Why a decision or a decisions file is refused.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum DecisionsError {
     /// [`DECISIONS_MAX`] or [`DECISIONS_BYTES_MAX`] is exceeded.
     #[error(

@@ -18,7 +18,6 @@ use crate::{
 
 /// The questions of one file.
 #[derive(Debug, Clone)]
-#[non_exhaustive]
 pub struct Bank {
     /// At least one part, in the file's order. The first part has the file's warnings.
     pub parts: Vec<Part>,
@@ -28,7 +27,6 @@ pub struct Bank {
 
 /// A subset of a bank's questions that is small enough to form a valid paper.
 #[derive(Debug, Clone)]
-#[non_exhaustive]
 pub struct Part {
     /// The paper and its key. Where a file has several parts, each numbers its items from 1.
     pub imported: Imported,

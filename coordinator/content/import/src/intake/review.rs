@@ -28,7 +28,6 @@ const LINES_ABOVE_MAX: usize = 12;
 
 /// Everything in a paper that the setter should check.
 #[derive(Debug, Clone, Default, Serialize)]
-#[non_exhaustive]
 pub struct Review {
     /// The doubts about no particular question, then those about questions, in the paper's order. If the list is
     /// truncated, refusals have priority.
@@ -41,7 +40,6 @@ pub struct Review {
 
 /// A question, or some lines outside any question, with the importer's messages about them.
 #[derive(Debug, Clone, Serialize)]
-#[non_exhaustive]
 pub struct Doubt {
     /// The section and the question, in words. Empty if the doubt is not about a question.
     pub place: String,
@@ -67,7 +65,6 @@ pub struct Doubt {
 /// The effect of a doubt on the import.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Status {
     /// The doubt blocks the import.
     Refused,
@@ -81,7 +78,6 @@ pub enum Status {
 
 /// A line of a document. A table within a question counts as one line.
 #[derive(Debug, Clone, Serialize)]
-#[non_exhaustive]
 pub struct SourceLine {
     /// The id by which decisions refer to the line.
     pub id: LineId,

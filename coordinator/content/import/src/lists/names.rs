@@ -54,7 +54,6 @@ pub type Cells = Vec<(&'static str, String)>;
 
 /// One sheet of a class list, or one of several blocks side by side on a sheet. Its cells are not validated yet.
 #[derive(Debug, Default)]
-#[non_exhaustive]
 pub struct Names {
     /// The sheet's name. `None` for a text file.
     pub sheet: Option<String>,

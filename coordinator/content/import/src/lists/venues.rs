@@ -94,7 +94,6 @@ pub(crate) static KIND: Kind = Kind {
 
 /// The result of reading a table of halls.
 #[derive(Debug, Default)]
-#[non_exhaustive]
 pub struct Halls {
     /// The faultless rows.
     pub rows: Vec<HallRow>,
@@ -111,7 +110,6 @@ pub struct Halls {
 /// One hall. An empty district or venue is copied from the row above, because merged cells are saved that way in a CSV
 /// file.
 #[derive(Debug, Clone, Default)]
-#[non_exhaustive]
 pub struct HallRow {
     /// The line in the file, or the row in its sheet.
     pub line: u64,

@@ -133,7 +133,6 @@ pub fn correct_set(held: &KeySet, paper: &Paper, bytes: &[u8]) -> Result<Correct
 
 /// How much of the key the caller may learn, and what a correction may change.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Scope {
     /// The reply must not depend on the key or on a question's words. Every row counts as a change, there are no warnings,
     /// and the column `also` is refused, because its effect depends on the key.

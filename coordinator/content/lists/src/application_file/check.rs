@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 
-use exams::{Details, Registration, Stay};
+use exams::{Stay, is_known_as};
 use import::lists::applications::Field;
 use ops_api::{
     InputError,
@@ -186,16 +186,8 @@ impl ApplicationFile {
             let first = earlier.first_row;
             let differs =
                 |own: Option<&str>, theirs: &str| own.is_some_and(|own| !theirs.is_empty() && own != theirs);
-            let details = Details {
-                date_of_birth: self.cell(first, Field::DateOfBirth).to_owned(),
-                ..Details::default()
-            };
-            let theirs = Registration {
-                name: self.cell(first, Field::Name).to_owned(),
-                details,
-                ..Registration::default()
-            };
-            let name = self.cell(row, Field::Name);
+            let [own, theirs] = [row, first].map(|row| self.cell(row, Field::Name));
+            let [born, their_date] = [row, first].map(|row| self.cell(row, Field::DateOfBirth));
             let column = if number
                 .zip(earlier.number)
                 .is_some_and(|(own, theirs)| own != theirs)
@@ -209,9 +201,11 @@ impl ApplicationFile {
                 "application"
             } else if differs(code, earlier.code.as_deref().unwrap_or_default()) {
                 "access_code"
-            } else if !name.is_empty()
-                && !theirs.name.is_empty()
-                && theirs.contradicts(name, self.cell(row, Field::DateOfBirth))
+            } else if differs(Some(born).filter(|date| !date.is_empty()), their_date) {
+                "date_of_birth"
+            } else if !own.is_empty()
+                && !theirs.is_empty()
+                && !is_known_as((own, born), || [(theirs, their_date)].into_iter())
             {
                 "name"
             } else {

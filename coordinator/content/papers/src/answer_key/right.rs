@@ -16,7 +16,6 @@ use super::{ItemKey, Key, Share};
 
 /// A response that earns marks.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct RightAnswer {
     /// The accepted response. In a text, `*` matches any text.
     pub response: Response,

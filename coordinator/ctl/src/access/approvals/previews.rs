@@ -7,7 +7,7 @@ use crate::{
     access::approver::View,
     close::closings,
     mark::keys,
-    output::{Output, printable},
+    output::{Output, printable, quoted},
     prepare::{release, sittings},
     publish::{publications, results},
 };
@@ -27,7 +27,7 @@ impl View for ActPreview {
             Self::Publication(preview) => publications::view::preview(preview),
             Self::WriteOff(site) => printable(&site.to_string()),
             Self::Zone(preview) => crate::machines::zone::preview(preview),
-            Self::Marks(marks) => marks.iter().map(changed_mark).collect::<Vec<_>>().join("\n"),
+            Self::Marks(marks) => marks.iter().map(requested_mark).collect::<Vec<_>>().join("\n"),
         };
         own + &crate::prepare::namesakes::other_exams(self.other_exams())
     }
@@ -56,10 +56,18 @@ impl View for ActPreview {
     }
 }
 
-fn changed_mark(one: &ops_api::ChangedMark) -> String {
-    let from = if one.from.is_empty() { "no mark" } else { &one.from };
-    format!(
-        "  question {}, script {}: {from} becomes {}",
-        one.item, one.script, one.to
-    )
+fn requested_mark(one: &ops_api::RequestedMark) -> String {
+    let ops_api::ChangedMark {
+        item,
+        script,
+        from,
+        to,
+    } = &one.change;
+    let from = if from.is_empty() { "no mark" } else { from };
+    let mut lines = vec![format!("  question {item}, script {script}: {from} becomes {to}")];
+    if !one.markers.is_empty() {
+        lines.push(format!("  the markers gave {}", one.markers.join(" and ")));
+    }
+    lines.extend(one.response.iter().flat_map(|text| quoted(text)));
+    lines.join("\n")
 }

@@ -40,7 +40,11 @@ pub(crate) enum TestCommand {
     /// Gives somebody a new access code, for all their tests
     RenewSlip {
         /// The number on their slip
-        candidate: CandidateId,
+        #[arg(required_unless_present = "all")]
+        candidate: Option<CandidateId>,
+        /// Everybody in this test, as after a colleague has left it
+        #[arg(long, value_name = "TEST", conflicts_with = "candidate")]
+        all: Option<String>,
     },
     /// Shows the invigilator's code for each day of an examiner's test
     Sheet {

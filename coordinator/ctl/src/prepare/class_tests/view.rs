@@ -126,10 +126,23 @@ pub(super) fn one(shown: &Shown) -> String {
     for one in &shown.held {
         let _ = write!(text, "\n  {}", super::held_marks::line(&test.name, one));
     }
+    if let Some(offer) = offer_of_new_codes(test) {
+        let _ = write!(text, "\n{offer}");
+    }
     for batch in &shown.attendance {
         let _ = write!(text, "\n\n{}", attendance(batch));
     }
     text
+}
+
+pub(super) fn offer_of_new_codes(test: &TestRow) -> Option<String> {
+    test.has_exposed_slips.then(|| {
+        format!(
+            "somebody who does not run this test may have its slips, which open later tests too. \
+             Give everybody a new code, and hand out the new slips:\n  parikshactl test renew-slip --all {}",
+            test.name
+        )
+    })
 }
 
 fn attendance(batch: &BatchAttendance) -> String {

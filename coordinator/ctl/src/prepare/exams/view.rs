@@ -22,7 +22,7 @@ pub(super) fn list(rows: &[ExamRow]) -> String {
         [
             &[row.name.clone(), row.title.clone()][..],
             &counts,
-            &[step(row.step).to_owned()],
+            &[step(row).to_owned()],
         ]
         .concat()
     };
@@ -40,8 +40,8 @@ pub(super) fn list(rows: &[ExamRow]) -> String {
     )
 }
 
-fn step(step: ExamStep) -> &'static str {
-    match step {
+fn step(exam: &ExamRow) -> &'static str {
+    match exam.step {
         ExamStep::Import => "import the applicants",
         ExamStep::Plan => "plan a sitting",
         ExamStep::Allot => "draw seats",
@@ -51,6 +51,7 @@ fn step(step: ExamStep) -> &'static str {
         ExamStep::Running => "watch the sittings",
         ExamStep::Over => "close the exam",
         ExamStep::Closing => "wait for the answer sheets",
+        ExamStep::Closed if exam.needs_revision => "publish a revised result",
         ExamStep::Closed => "read or publish the results",
     }
 }
@@ -78,13 +79,16 @@ pub(super) fn next_step(exam: &ExamRow) -> String {
         ExamStep::Ready => "hall sheet --out halls.html prints the invigilators' codes".to_owned(),
         ExamStep::Running => "status".to_owned(),
         ExamStep::Over | ExamStep::Closing => format!("exam close {name} --out DIR"),
+        ExamStep::Closed if exam.needs_revision => {
+            format!("exam publish {name} --stage correction --note TEXT")
+        }
         ExamStep::Closed => {
             format!(
                 "exam results {name}; `exam publish {name} --stage STAGE` declares them, and `exam exception list {name}` shows what does not count"
             )
         }
     };
-    format!("{}: parikshactl {command}", step(exam.step))
+    format!("{}: parikshactl {command}", step(exam))
 }
 
 pub(super) fn detail(detail: &ExamDetail, blockers: &[String]) -> String {

@@ -32,7 +32,7 @@ pub(super) fn write(
     let made = corrections::workbook(source, &beside, &flags.options(), &flags.decisions());
     let made = made.map_err(|error| match error {
         NoWorkbook::File(errors) => Failure::input("no workbook was written", errors),
-        other => Failure::Other(other.to_string()),
+        other @ NoWorkbook::Unfit(_) => Failure::Other(other.to_string()),
     })?;
     table_file::create(out, &made.bytes)?;
     output.note(&format!(

@@ -214,7 +214,7 @@ async fn typeset(
                 let file = match heading.filing {
                     Filing::Each => ready.file_name,
                     Filing::Groups => venue_file.clone(),
-                    _ => String::new(),
+                    Filing::Series => String::new(),
                 };
                 let typesetter = started
                     .take()

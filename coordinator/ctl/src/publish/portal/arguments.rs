@@ -30,6 +30,12 @@ pub(crate) enum PortalCommand {
         #[arg(long, value_name = "DURATION", value_parser = times::seconds, requires = "wait")]
         timeout: Option<u32>,
     },
+    /// Lists the addresses to which the portals send candidates; nothing links to one until two officers approve it
+    Links {
+        /// Approve these addresses. Candidates will type their access codes there
+        #[arg(long, value_name = "URL", num_args = 1..)]
+        approve: Vec<String>,
+    },
     /// Puts a publication on the portals, now or later; without a number, lists an exam's times and objections
     ///
     /// A live publication cannot be taken down, and its deadline can only move to a later one. A time that is left out stays as it is.

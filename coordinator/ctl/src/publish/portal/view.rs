@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use ops_api::publish::{
     objections::ObjectionsImported,
-    portal::{PortalFileState, PortalRow, ScheduledPublication},
+    portal::{PortalFileState, PortalLink, PortalRow, ScheduledPublication},
 };
 use papers::plural::counted;
 use protocol::wording::and_more;
@@ -22,6 +22,22 @@ pub(super) fn portals(rows: &[PortalRow]) -> String {
         return "there is no portal yet; an engineer adds one with: parikshactl portal invite URL".to_owned();
     }
     rows.iter().map(portal).collect::<Vec<_>>().join("\n\n")
+}
+
+pub(super) fn links(all: &[PortalLink]) -> String {
+    if all.is_empty() {
+        return "no exam server has a public address, and no portal sends candidates to another".to_owned();
+    }
+    let line = |one: &PortalLink| {
+        let what = one.district.as_deref().unwrap_or("objections");
+        let state = if one.is_approved {
+            "approved"
+        } else {
+            "not linked until officers approve it"
+        };
+        printable(&format!("{} ({what}): {state}", one.url))
+    };
+    all.iter().map(line).collect::<Vec<_>>().join("\n")
 }
 
 fn portal(row: &PortalRow) -> String {

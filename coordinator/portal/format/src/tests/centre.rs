@@ -247,6 +247,7 @@ pub(super) fn board() -> Board {
             text: [("ur".into(), "نتیجہ کل آئے گا".into())].into(),
         }],
         exam_servers: [].into(),
+        hides_objections_url: false,
         objections_url: Some("https://results.example.org".into()),
         takes_sheet_objections: false,
         zones: Vec::new(),

@@ -77,6 +77,26 @@ fn a_changed_byte_is_noticed_wherever_it_is() {
 }
 
 #[test]
+fn damage_to_an_open_file_is_never_taken_for_a_wrong_key_or_a_missing_record() {
+    let older = include_bytes!("../../golden/format-1/tet-1.2.portal").to_vec();
+    for bytes in [Published::final_result().bytes(), older] {
+        let (disk, key) = (on_disk(&bytes), board_key().public());
+        let signed = SignedFile::open(disk.try_clone().unwrap(), &key).unwrap();
+        let file = PublicationFile::open(signed, &key).unwrap();
+        let mut faults = 0;
+        for place in (0..bytes.len()).step_by(13) {
+            disk.write_all_at(&[bytes[place] ^ 1], place as u64).unwrap();
+            let found = file.record(&key_of(QUALIFIED), QUALIFIED);
+            assert!(!matches!(found, Ok(None)), "byte {place}");
+            assert_eq!(file.file().take_failed_read(), found.is_err());
+            faults += usize::from(found.is_err());
+            disk.write_all_at(&[bytes[place]], place as u64).unwrap();
+        }
+        assert!(faults > 0);
+    }
+}
+
+#[test]
 fn a_file_that_lacks_or_has_gained_bytes_does_not_open() {
     let key = board_key().public();
     let is_damaged = |file: File| matches!(SignedFile::open(file, &key), Err(Error::Damaged(_)));

@@ -1,6 +1,6 @@
 // The lines that a certificate, its check, the recruiter's report and the statement of marks share. They come from this one list, so
 // the check cannot lack a line of the paper. Pure.
-import { INDIA } from "../../../../../node/web/js/zone.js";
+import { INDIAS_OFFSETS } from "../../../../../node/web/js/zone.js";
 import { languageName } from "../../../../../node/web/js/question/languages.js";
 import { dayOf, marksOf } from "../format.js";
 import { numbersOf } from "../pieces.js";
@@ -35,12 +35,12 @@ export function personLines({ say, language }, { person, date_of_birth: birth, s
   // Both are dates, not instants. The exam's comes as midnight in India, where midnight in UTC is on the same day.
   const born = Date.parse(birth);
   return [
-    [say("person.mother"), person.mothers_name], [say("certificate.born"), Number.isNaN(born) ? birth : dayOf(born, language, INDIA)],
+    [say("person.mother"), person.mothers_name], [say("certificate.born"), Number.isNaN(born) ? birth : dayOf(born, language, INDIAS_OFFSETS)],
     ...numbersOf(say, person),
     [say("person.category"), person.category], [say("person.disability"), person.has_disability ? say("person.yes") : ""],
     [say("certificate.subject"), subjects.map((each) => subjectName(each, language)).join("; ")],
     [say("medium"), person.medium && languageName(person.medium, language)],
-    [say("certificate.examDay"), day === null ? "" : dayOf(day, language, INDIA)],
+    [say("certificate.examDay"), day === null ? "" : dayOf(day, language, INDIAS_OFFSETS)],
   ];
 }
 
@@ -59,9 +59,9 @@ export function marksLines({ say }, { marks, awarded, is_normalised: isNormalise
  * @param {CertificateCheck} check
  * @returns {Line[]}
  */
-export const dateLines = ({ say, language }, { status, declared_at: declared, changed_at: changed, zone }) => [
-  [say("certificate.declared"), declared === null ? "" : dayOf(declared, language, zone)],
-  [say("certificate.revised"), status === "stands" && changed !== null ? dayOf(changed, language, zone) : ""],
+export const dateLines = ({ say, language }, { status, declared_at: declared, changed_at: changed, offsets }) => [
+  [say("certificate.declared"), declared === null ? "" : dayOf(declared, language, offsets)],
+  [say("certificate.revised"), status === "stands" && changed !== null ? dayOf(changed, language, offsets) : ""],
 ];
 
 /**

@@ -67,8 +67,8 @@ const holderLines = ({ say }, { name, mothers_name: mother, title, board }) =>
  * @param {View} view
  * @param {CertificateCheck} check
  */
-function olderFormOf({ say, language }, { lists, declared_at: declared, zone }) {
-  const days = lists.filter(({ live_at: at }) => at >= (declared ?? 0)).map(({ live_at: at }) => dayOf(at, language, zone));
+function olderFormOf({ say, language }, { lists, declared_at: declared, offsets }) {
+  const days = lists.filter(({ live_at: at }) => at >= (declared ?? 0)).map(({ live_at: at }) => dayOf(at, language, offsets));
   const later = [...new Set(days.reverse())].slice(1);
   return h("p", { class: "hint" }, say("check.fewerLines"), later.length > 0 && [" ", say("check.laterDate", { days: later.join(" · ") })]);
 }

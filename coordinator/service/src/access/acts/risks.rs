@@ -6,6 +6,9 @@ use state::{AccessChange, State};
 pub(super) const OF_WRITE_OFF: &str =
     "whoever has no attempt gets the status `not received`, and every publication lists the write-off";
 
+pub(super) const OF_LINKS: &str =
+    "candidates will type their access codes at these addresses, so check that each belongs to the board";
+
 pub(super) const OF_NEW_EXAMINER: &str =
     "whoever runs a test can read its paper and its marks, and print its people's slips";
 

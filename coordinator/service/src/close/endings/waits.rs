@@ -97,7 +97,7 @@ impl Waits {
                 } else {
                     opened.insert(sitting.id);
                 }
-                let taken = board_days::warning(state, sitting.id);
+                let taken = board_days::warning(state, sitting.id, now);
                 found.all.extend(taken.map(|why| wait(WaitKind::Other, &why)));
             }
         });

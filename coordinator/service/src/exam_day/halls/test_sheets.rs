@@ -8,7 +8,7 @@ use ops_api::{
     exam_day::halls::{HallExam, HallSheet, HallSheets, MakeTestSheets, ReplaceTestCode},
 };
 use protocol::{exam::ExamId, hall::Day, hash::Hash, ids::DistrictId};
-use state::{Command, State, SubjectCommand, hall_codes::HallCodeCommand};
+use state::{Command, State, SubjectCommand, exam::Exam, hall_codes::HallCodeCommand};
 
 use super::{
     codes::cut_off,
@@ -85,6 +85,35 @@ impl Handler for ReplaceTestCode {
             warnings: Vec::from_iter(cut_off(&service, &[district.into()], generation).await),
         })
     }
+}
+
+/// Replaces the invigilators' codes of all days on which an examiner's test can still be sat. Other exams have none.
+pub(crate) async fn replace_codes(
+    service: &Service,
+    caller: &Caller,
+    exam: &Exam,
+) -> Result<(), ServiceError> {
+    let is_open_test = |state: &State| {
+        state.is_examiners_exam(Some(exam.id())) && state.unclosed_sittings(exam.id()).next().is_some()
+    };
+    if !service.centre.read(is_open_test) {
+        return Ok(());
+    }
+    let test = TestHall::find(service, caller, &exam.name)?;
+    // An evening's code stays valid past midnight.
+    let yesterday = Day(service.zone().day(service.now()).0 - 1);
+    for day in service
+        .centre
+        .read(|state| test.batches(state, yesterday))
+        .into_keys()
+    {
+        let replace = ReplaceTestCode {
+            exam: exam.name.clone(),
+            day: Some(day.to_string()),
+        };
+        replace.run(service.clone(), caller.clone()).await?;
+    }
+    Ok(())
 }
 
 impl TestHall {

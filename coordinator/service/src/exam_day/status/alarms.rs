@@ -8,6 +8,7 @@ use protocol::{ids::CoordinatorId, time::Instant};
 use state::{Fill, LEVEL, State};
 
 use super::{
+    attendance::Attendance,
     incidents,
     sites::{SiteStatus, seconds_before},
 };
@@ -23,6 +24,9 @@ use crate::{
 /// How long a node may be silent, while another node of its site is connected, before an alarm is raised. A restart
 /// takes less.
 const SILENT_NODE_SECONDS: f64 = 120.0;
+
+/// The same while candidates need the site. No node restarts by itself then, and a new link takes less.
+const SILENT_NODE_IN_EXAM_SECONDS: f64 = 10.0;
 
 /// The replication lag from which a coordinator raises an alarm. The peer heartbeat alone accounts for two seconds.
 const LAGGING_SECONDS: u64 = 10;
@@ -99,14 +103,19 @@ pub(crate) fn is_upgrade_finished(service: &Service) -> bool {
 
 /// Raises an alarm for each node that is silent while another node of its site is connected, because the site has lost
 /// redundancy.
-pub(super) fn silent_nodes(site: &SiteStatus, now: Instant) -> Vec<Alarm> {
+pub(super) fn silent_nodes(site: &SiteStatus, attendance: &Attendance, now: Instant) -> Vec<Alarm> {
     let Some(connected) = site.connected().next() else {
         return Vec::new();
+    };
+    let seconds_max = if attendance.needs(site, now) {
+        SILENT_NODE_IN_EXAM_SECONDS
+    } else {
+        SILENT_NODE_SECONDS
     };
     let alarm = |node: &NodeStatus| {
         let silent_seconds = node
             .last_heard_seconds
-            .filter(|seconds| node.wan == Wan::Cut && *seconds >= SILENT_NODE_SECONDS)?;
+            .filter(|seconds| node.wan == Wan::Cut && *seconds >= seconds_max)?;
         let kind = AlarmKind::NodeSilent {
             silent_seconds,
             connected_node: connected.name.clone(),
@@ -135,7 +144,13 @@ fn storage(service: &Service) -> Vec<Alarm> {
     let mut alarms = Vec::new();
     for (id, report) in service.centre.storage_reports() {
         let alarm = |kind| Alarm::new(kind, AlarmPlace::coordinator(id));
-        if let Some(backup) = report.backup
+        let own_disk = || {
+            service
+                .backup
+                .status_on_own_disk()
+                .filter(|_| id == service.centre.id())
+        };
+        if let Some(backup) = report.backup.or_else(own_disk)
             && let Some(problem) = backup.problem
         {
             alarms.push(alarm(AlarmKind::BackupTrouble {

@@ -123,7 +123,7 @@ impl Attendance {
         self.halls.entry(key).or_insert(Hall {
             planned: planned.id,
             opens: terms.opens(),
-            is_going_on: may_sit.contains(&now),
+            is_going_on: may_sit.contains(&now) && !state.is_closed(planned.id),
             counts: SittingCounts::default(),
         });
         let names = self.names.entry(planned.id);
@@ -166,6 +166,27 @@ impl Attendance {
 
     pub(super) fn in_district(&self, district: DistrictId) -> CandidateCounts {
         self.districts.get(&district).copied().unwrap_or_default()
+    }
+
+    /// Returns the site's open or imminent sittings that somebody there has not handed in.
+    pub(super) fn unfinished<'a>(
+        &self,
+        site: &'a SiteStatus,
+        now: Instant,
+    ) -> impl Iterator<Item = &'a SiteSitting> {
+        site.due(now).filter(|sitting| {
+            let counts = self.at(site.site, sitting.original);
+            counts.handed_in < counts.expected
+        })
+    }
+
+    /// Returns whether candidates are about to sit at the site, or are sitting there, even in their extra time.
+    pub(super) fn needs(&self, site: &SiteStatus, now: Instant) -> bool {
+        let is_sat = |sitting: &SiteSitting| {
+            let hall = self.halls.get(&(sitting.original, site.site));
+            hall.is_some_and(|hall| hall.is_going_on && hall.counts.open > 0)
+        };
+        self.unfinished(site, now).next().is_some() || site.sittings.iter().any(is_sat)
     }
 
     /// Returns an alarm if candidates will soon sit at a site where no node has joined.

@@ -1,4 +1,4 @@
-//! Metrics for the continuous backups and the archives. A coordinator without a continuous backup has no backup series.
+//! Metrics for the continuous backups and the archives. A coordinator without a backup on another disk has no backup series.
 
 use daemon::{
     Metrics,

@@ -354,17 +354,18 @@ impl VenueGauges {
                     .set(whole(one.venues()));
             }
         }
-        // Sum the alarms, because a district has a separate one for each sitting.
-        let mut troubled = BTreeMap::<_, usize>::new();
+        // Join the alarms, because a district has a separate one for each sitting.
+        let mut troubled = BTreeMap::<_, BTreeSet<&str>>::new();
         for alarm in overview.problems.iter().map(|problem| &problem.alarm) {
             if let AlarmKind::Venues { cause, venues } = &alarm.kind {
-                *troubled
+                troubled
                     .entry(labels(&alarm.place.to_string(), cause.name()))
-                    .or_default() += venues.len();
+                    .or_default()
+                    .extend(venues.iter().map(|one| one.name.as_str()));
             }
         }
         for (labels, venues) in troubled {
-            self.troubled.get_or_create(&labels).set(count(venues));
+            self.troubled.get_or_create(&labels).set(count(venues.len()));
         }
     }
 }

@@ -6,12 +6,12 @@ use ops_api::{
     Alarm, AlarmKind, AlarmPlace, Severity, VenueCause,
     exam_day::overview::{Overview, Problem},
 };
-use protocol::time::Instant;
+use protocol::{ids::SittingId, time::Instant};
 use state::{State, Terms};
 
 use super::{
     attendance::Attendance,
-    sites::{self, SiteStatus},
+    sites::{self, SiteSitting, SiteStatus},
 };
 
 /// Moves all alarms above `Severity::Info` from the status to `problems`, and adds anything that would prevent an open
@@ -23,17 +23,9 @@ pub(super) fn fill(overview: &mut Overview, state: &State, sites: &[SiteStatus],
     overview.status.alarm_details = infos;
     for site in sites.iter().filter(|site| !site.is_venue()) {
         alarms.extend(attendance.without_nodes(site, now));
-        let is_named = lacks_leader(&alarms)
-            || alarms.iter().any(|alarm| {
-                alarm.severity == Severity::Critical
-                    && alarm.place.district == site.place.district
-                    && alarm.place.venue.is_none()
-                    && !matches!(
-                        alarm.kind,
-                        AlarmKind::Venues { .. } | AlarmKind::AnswersOutstanding { .. }
-                    )
-            });
-        alarms.extend(of_district(site, attendance, now).filter(|_| !is_named));
+        if !lacks_leader(&alarms) {
+            alarms.extend(of_district(site, attendance, &alarms, now));
+        }
     }
     alarms.extend(unreleased(state, now));
     alarms.sort_by_key(|alarm| (Reverse(alarm.severity), urgency(&alarm.kind)));
@@ -63,25 +55,45 @@ fn is_due(terms: &Terms<'_>, now: Instant) -> bool {
     terms.takes_place() && sites::is_due(terms.opens(), terms.ends(), now)
 }
 
-/// Returns an alarm if a district's own nodes are disconnected, lagging or not ready. It does so only while a sitting
-/// is open or imminent and some candidates have not handed in.
-fn of_district(site: &SiteStatus, attendance: &Attendance, now: Instant) -> Option<Alarm> {
-    let place = site.place_in(site.due(now).next()?);
-    let mut counts = site
-        .sittings
-        .iter()
-        .map(|one| attendance.at(site.site, one.original));
-    counts.find(|counts| counts.handed_in < counts.expected)?;
+/// Returns an alarm for each open or imminent sitting if a district's own nodes are disconnected or lagging, or one alarm
+/// if a node is not ready. It leaves out sittings that all have handed in, or that have a critical alarm in `raised`.
+pub(super) fn of_district(
+    site: &SiteStatus,
+    attendance: &Attendance,
+    raised: &[Alarm],
+    now: Instant,
+) -> Vec<Alarm> {
+    let is_named = |sitting: &SiteSitting| {
+        let place =
+            |alarm: &&Alarm| alarm.place.district == site.place.district && alarm.place.venue.is_none();
+        raised.iter().filter(place).any(|alarm| {
+            let about = alarm.place.sitting.as_ref().map(|named| SittingId(named.id));
+            match alarm.kind {
+                AlarmKind::NoNode { .. } => true,
+                AlarmKind::Venues { .. } | AlarmKind::AnswersOutstanding { .. } => false,
+                _ => {
+                    alarm.severity == Severity::Critical
+                        && [Some(sitting.original), Some(sitting.id)].contains(&about)
+                }
+            }
+        })
+    };
+    let unnamed = attendance
+        .unfinished(site, now)
+        .filter(|sitting| !is_named(sitting));
+    let mut places = unnamed.map(|sitting| site.place_in(sitting));
     if site.is_old() {
-        return Some(Alarm::new(AlarmKind::DistrictNotKnown, place).since(site.known_until(now)));
+        let alarm = |place| Alarm::new(AlarmKind::DistrictNotKnown, place).since(site.known_until(now));
+        return places.map(alarm).collect();
     }
-    let node = site.connected().find(|node| !node.not_ready.is_empty())?;
-    Some(Alarm::new(
-        AlarmKind::NodeNotReady {
-            reasons: node.not_ready.clone(),
-        },
-        place.with_node(node.id, &node.name),
-    ))
+    let node = site.connected().find(|node| !node.not_ready.is_empty());
+    Vec::from_iter(node.zip(places.next()).map(|(node, place)| {
+        let reasons = node.not_ready.clone();
+        Alarm::new(
+            AlarmKind::NodeNotReady { reasons },
+            place.with_node(node.id, &node.name),
+        )
+    }))
 }
 
 fn unreleased(state: &State, now: Instant) -> impl Iterator<Item = Alarm> {
@@ -153,9 +165,9 @@ fn id(alarm: &Alarm) -> String {
         .as_ref()
         .map(|named| format!(", sitting {}", named.id));
     let subject = match &alarm.kind {
-        AlarmKind::PortalTrouble { url: name, .. } | AlarmKind::CorrectionNotScheduled { exam: name, .. } => {
-            Some(format!(", {name:.60}"))
-        }
+        AlarmKind::PortalTrouble { url: name, .. }
+        | AlarmKind::CorrectionNotScheduled { exam: name, .. }
+        | AlarmKind::ResultOutdated { exam: name, .. } => Some(format!(", {name:.60}")),
         _ => sitting,
     };
     format!(

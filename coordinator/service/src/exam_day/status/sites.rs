@@ -44,6 +44,8 @@ pub(super) struct SiteSitting {
     pub(super) opens: Instant,
     pub(super) closes: Instant,
     pub(super) ends: Instant,
+    /// Whether its exam was closed, which can happen before `ends`.
+    pub(super) is_closed: bool,
 }
 
 /// Groups the [`counted_sittings`] by the sites at which they take place. It iterates over sittings rather than sites,
@@ -67,6 +69,7 @@ pub(super) fn sittings_by_site(state: &State, now: Instant) -> BTreeMap<Site, Ve
                     opens: terms.opens(),
                     closes: terms.closes(),
                     ends: terms.ends(),
+                    is_closed: state.is_closed(sitting.id),
                 });
             }
         }
@@ -131,13 +134,15 @@ impl SiteStatus {
 
     /// Returns the sittings that can still be begun.
     pub(super) fn coming(&self, now: Instant) -> impl Iterator<Item = &SiteSitting> {
-        self.sittings.iter().filter(move |one| now < one.closes)
+        self.sittings
+            .iter()
+            .filter(move |one| now < one.closes && !one.is_closed)
     }
 
     pub(super) fn due(&self, now: Instant) -> impl Iterator<Item = &SiteSitting> {
         self.sittings
             .iter()
-            .filter(move |one| is_due(one.opens, one.ends, now))
+            .filter(move |one| is_due(one.opens, one.ends, now) && !one.is_closed)
     }
 
     /// Returns the alarm location for `sitting` at this site. A reserve is listed under its original's number.

@@ -21,7 +21,7 @@ fn a_node_that_moved_is_heard_where_it_spoke_last() {
 fn a_node_that_is_silent_beside_another_is_named() {
     let alarms = |first, second| {
         let site = SiteStatus::sample(&[(first, Some(0.5)), (Wan::Cut, second)]);
-        silent_nodes(&site, Instant(200_000))
+        silent_nodes(&site, &Attendance::default(), Instant(200_000))
     };
     let one = alarms(Wan::Connected, Some(190.0));
     assert!(

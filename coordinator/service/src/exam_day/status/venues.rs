@@ -32,11 +32,8 @@ pub(super) fn alarms(
     now: Instant,
 ) -> Vec<Alarm> {
     let mut alarms = Vec::new();
-    for sitting in site.due(now) {
+    for sitting in attendance.unfinished(site, now) {
         let counts = attendance.at(site.site, sitting.original);
-        if counts.handed_in == counts.expected {
-            continue;
-        }
         let released = state.released_at(sitting.paper);
         let found = obstacle(site, sitting, counts, released, now)
             .filter(|(cause, ..)| has_leader || *cause != Cause::NotHeard || !site.is_heard());
@@ -139,10 +136,16 @@ pub(super) fn group(alarms: Vec<Alarm>) -> Vec<Alarm> {
             cause,
             Cause::JoinedLate | Cause::Upkeep | Cause::AnswersOutstanding
         );
-        if !stands_apart && !listed.insert((district, venue.name.clone())) {
-            continue;
-        }
         let sitting = alarm.place.sitting.as_ref().map(|named| SittingId(named.id));
+        if !stands_apart {
+            let is_new = listed.insert((district, venue.name.clone(), None));
+            // A cause that stops candidates is listed for each sitting, because each needs its own change.
+            let stops_another =
+                cause <= Cause::NotHeard && listed.insert((district, venue.name.clone(), sitting));
+            if !is_new && !stops_another {
+                continue;
+            }
+        }
         let (group, venues) = groups.entry((cause, district, sitting)).or_insert_with(|| {
             let place = AlarmPlace {
                 venue: None,

@@ -139,11 +139,13 @@ impl<'a> Reader<'a> {
             .first()
             .map(|entry| entry.entrant)
             .or_else(|| state.entrants(id).next());
-        let mut card = AdmitCard::default();
-        card.number = id.0;
-        card.zone = (!state.zone().is_india()).then(|| state.zone().to_string());
-        card.name = first.map_or_default(|one| one.name.to_owned());
-        card.board = self.board(first.and_then(|one| one.group.exam()));
+        let mut card = AdmitCard {
+            number: id.0,
+            zone: (!state.zone().is_india()).then(|| state.zone().to_string()),
+            name: first.map_or_default(|one| one.name.to_owned()),
+            board: self.board(first.and_then(|one| one.group.exam())),
+            ..AdmitCard::default()
+        };
         if entries.iter().any(|entry| entry.terms.is_some()) {
             card.exams = entries
                 .iter()

@@ -181,12 +181,10 @@ impl<'a> Planner<'a> {
             .is_none()
             .then(|| self.command(&name, &title, district));
         let shown = |one: &Person| (one.name().to_owned(), one.patch.roll.clone().unwrap_or_default());
-        let place = query::district_name(state, district);
-        let unserved = format!("{place} has no exam server of its own; add one before the test starts");
         let reply = ClassTestPlan {
             name,
             title,
-            district: place,
+            district: query::district_name(state, district),
             is_test: self.owner.is_some(),
             has_paper: !held.is_empty(),
             exists: state.registration_count(id) > 0,
@@ -196,7 +194,7 @@ impl<'a> Planner<'a> {
             doubts,
             batches,
             duration_ms,
-            warnings: Vec::from_iter((!is_served(state, district)).then_some(unserved)),
+            warnings: self.warnings(district, of_people, &people),
         };
         let plan = Plan {
             reply,
@@ -216,6 +214,28 @@ impl<'a> Planner<'a> {
         Ok(plan)
     }
 
+    /// `earlier` is the test that `people` were taken from.
+    fn warnings(&self, district: DistrictId, earlier: Option<&Exam>, people: &[Person]) -> Vec<String> {
+        let (state, mut all) = (self.state, Vec::new());
+        if !is_served(state, district) {
+            let place = query::district_name(state, district);
+            all.push(format!(
+                "{place} has no exam server of its own; add one before the test starts"
+            ));
+        }
+        let keeps_slip = |exam: &Exam, one: &Person| {
+            one.number
+                .is_some_and(|id| state.registered(exam.id(), id).is_some())
+        };
+        if let Some(exam) = earlier.filter(|exam| !people.iter().all(|one| keeps_slip(exam, one))) {
+            all.push(format!(
+                "slips of “{}” that are another examiner's do not open this test; hand out its own slips",
+                exam.settings.title
+            ));
+        }
+        all
+    }
+
     /// Refuses what planning the batches or registering the people would refuse.
     fn check_steps(&self, plan: &Plan) -> Result<(), ServiceError> {
         let (state, reply, exam) = (self.state, &plan.reply, ExamId::of(&plan.reply.name));
@@ -227,7 +247,11 @@ impl<'a> Planner<'a> {
         let (timetable, any) = (state.timetable_for(exam), Electives::new());
         for person in &plan.people {
             // A known person's electives are reduced to those that are offered.
-            let offered = person.number.map_or(&reply.electives, |_| &any);
+            let offered = if person.is_carried_over {
+                &any
+            } else {
+                &reply.electives
+            };
             checker::check_newcomer(state, (exam, &timetable), &person.patch, offered).map_err(|why| {
                 ServiceError::bad_request(format!("mend “{}” in the list: {why}", person.name()))
             })?;
@@ -353,18 +377,18 @@ impl<'a> Planner<'a> {
         duration_ms: u32,
     ) -> Result<(Vec<Person>, Vec<NameDoubt>), ServiceError> {
         let (state, caller, owner) = (self.state, self.caller, self.owner);
+        let reader = ListReader {
+            state,
+            caller,
+            owner,
+            duration_ms,
+        };
         let Some(exam) = earlier else {
             let names = match &self.asked.people {
                 ClassPeople::List(names) => names.clone(),
                 ClassPeople::Earlier(_) => Vec::new(),
             };
-            return ListReader {
-                state,
-                caller,
-                owner,
-                duration_ms,
-            }
-            .read(names);
+            return reader.read(names);
         };
         let numbers = state.candidates_in(exam.id(), None);
         let why = if numbers.len() > SLIPS_MAX {
@@ -372,9 +396,7 @@ impl<'a> Planner<'a> {
         } else if owner.is_none() && numbers.iter().any(|id| state.test_of_number(*id).is_some()) {
             "belong to tests, and this will be an exam that officers run"
         } else {
-            let people = numbers
-                .into_iter()
-                .filter_map(|id| Person::from_earlier(state, exam, id));
+            let people = numbers.into_iter().filter_map(|id| reader.copy(exam, id));
             return Ok((people.collect(), Vec::new()));
         };
         Err(ServiceError::conflict(format!(

@@ -2,6 +2,7 @@
 //! writes nothing.
 
 mod concerned;
+mod identity;
 
 use exams::{Patch, Registration};
 use import::spreadsheet;
@@ -22,6 +23,7 @@ use state::{
     exam::{Entry, Exam, Timetable, seat_in_words},
 };
 
+use self::identity::Source;
 use super::district_name;
 use crate::prepare::namesakes::Matcher;
 
@@ -91,7 +93,7 @@ impl<'a> Checker<'a> {
         }
     }
 
-    /// Like [`Self::check`], for a row of an imported list. Such a row must not undo an earlier manual correction.
+    /// Checks a row of an imported list. Such a row must not undo an earlier manual correction.
     pub(super) fn check_listed(&self, mut entry: RegistrationEntry) -> Result<Accepted, Fault> {
         let id = entry.number.or_else(|| {
             self.state
@@ -104,7 +106,7 @@ impl<'a> Checker<'a> {
         });
         let keeps_correction = corrected
             .is_some_and(|(corrections, row)| corrections.protect(&row.registration, &mut entry.patch));
-        let mut accepted = self.check(entry)?;
+        let mut accepted = self.check(entry, Source::List)?;
         accepted.checked.keeps_correction = keeps_correction;
         Ok(accepted)
     }
@@ -122,7 +124,12 @@ impl<'a> Checker<'a> {
         Ok(number.or_else(|| self.state.number_of_application(application?)))
     }
 
-    pub(super) fn check(&self, entry: RegistrationEntry) -> Result<Accepted, Fault> {
+    /// Checks a change that somebody has entered for one candidate.
+    pub(super) fn check_correction(&self, entry: RegistrationEntry) -> Result<Accepted, Fault> {
+        self.check(entry, Source::Correction)
+    }
+
+    fn check(&self, entry: RegistrationEntry, source: Source) -> Result<Accepted, Fault> {
         let (state, timetable, number) = (self.state, &self.timetable, self.number_of(&entry)?);
         let id = number.unwrap_or(NOBODY);
         let (access_code, patch) = (entry.access_code, self.with_roster(id, entry.patch)?);
@@ -135,7 +142,7 @@ impl<'a> Checker<'a> {
         self.check_open(held, &new)?;
         check_formulas(&new)?;
         check_electives(&self.offered, held, &new)?;
-        let other_name = self.check_person(id, held, &new)?;
+        let other_name = self.check_person(id, held, &new, source)?;
         let is_moved = held.is_none_or(|held| new.may_clash_unlike(held));
         let is_removed = row.is_some_and(|row| row.removed.is_some());
         let mut holders = Vec::new();
@@ -230,75 +237,6 @@ impl<'a> Checker<'a> {
             return Err(("", why.into()));
         }
         Ok(())
-    }
-
-    /// Refuses to give somebody another person's number, and with it their access code and records. Returns a different
-    /// spelling of the name, if another exam or the roster has one.
-    fn check_person(
-        &self,
-        id: CandidateId,
-        held: Option<&Registration>,
-        new: &Registration,
-    ) -> Result<Option<String>, Fault> {
-        // In a test's list the ID says who somebody is, and the examiner has settled any doubt about the name.
-        let listed = self.state.list_row(self.exam, id);
-        if held.is_none() && listed.is_some_and(|row| !row.id.is_empty()) {
-            return Ok(None);
-        }
-        // Skip this check for a closed exam, where a name changes only by an exception that two officers approve.
-        let is_open = self.state.editions(self.exam).next().is_none();
-        if is_open
-            && held.is_none_or(|held| held.name != new.name)
-            && let Some(name) = self.state.other_holder(id, &new.name, &new.details.date_of_birth)
-        {
-            return Err((
-                "name",
-                format!(
-                    "this application or number is that of {name}, candidate {id}, in a closed exam. If this is somebody else, give them \
-                     another; if it is the same person, give the name or the date of birth as that exam has it"
-                ),
-            ));
-        }
-        if let Some(held) =
-            held.filter(|held| held.application.is_empty() || held.application == new.application)
-        {
-            let mut others = self
-                .state
-                .entrants(id)
-                .filter(|one| held.name != new.name && one.group.exam() != Some(self.exam));
-            return Ok(others
-                .find(|one| one.name != new.name)
-                .map(|one| one.name.to_owned()));
-        }
-        // Iterate lazily. A student may have had hundreds of tests, and nearly always the first one settles the
-        // question.
-        let known = || {
-            self.state.entrants(id).map(|one| {
-                let row = one.group.exam().and_then(|exam| self.state.registered(exam, id));
-                (
-                    one.name,
-                    row.map_or("", |row| row.registration.details.date_of_birth.as_str()),
-                )
-            })
-        };
-        match known().next() {
-            Some((name, _)) if known().all(|(name, born)| new.contradicts(name, born)) => Err((
-                "name",
-                format!(
-                    "this application or number is that of {name}, candidate {id}. If this is somebody else, give them another; \
-                     if it is the same person, {}",
-                    if self.state.exams_of(id).is_empty() {
-                        "import them under that name, and then correct it"
-                    } else {
-                        "correct their name first"
-                    }
-                ),
-            )),
-            Some((name, _)) if known().all(|(name, _)| exams::fold(name) != exams::fold(&new.name)) => {
-                Ok(Some(name.to_owned()))
-            }
-            Some(_) | None => Ok(None),
-        }
     }
 
     fn changes(&self, held: &Registration, new: &Registration) -> Vec<FieldChange> {

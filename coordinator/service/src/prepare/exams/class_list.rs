@@ -45,19 +45,22 @@ impl Handler for AddLatecomers {
     }
 }
 
+fn reader<'a>(state: &'a State, caller: &'a Caller, exam: &Exam) -> ListReader<'a> {
+    ListReader {
+        state,
+        caller,
+        owner: state.test(exam.id()).map(|test| test.owner),
+        duration_ms: state.sittings_of(exam).next().map_or(0, |one| one.duration_ms),
+    }
+}
+
 fn latecomers(
     state: &State,
     caller: &Caller,
     exam: &Exam,
     names: Vec<ListedName>,
 ) -> Result<Vec<Person>, ServiceError> {
-    let reader = ListReader {
-        state,
-        caller,
-        owner: state.test(exam.id()).map(|test| test.owner),
-        duration_ms: state.sittings_of(exam).next().map_or(0, |one| one.duration_ms),
-    };
-    let (people, doubts) = reader.read(names)?;
+    let (people, doubts) = reader(state, caller, exam).read(names)?;
     let mut known = people.iter().filter_map(|one| Some((one, one.number?)));
     if let Some((one, number)) = known.find(|(_, number)| state.registered(exam.id(), *number).is_some()) {
         return Err(ServiceError::conflict(format!(
@@ -79,26 +82,39 @@ impl Handler for RegisterAgain {
         let exam = lookup::exam(&service, &self.exam)?;
         let from = lookup::own_class_test(&service, &caller, &self.body.from)?;
         let people = service.centre.read(|state| {
-            let asked = self.body.people.iter();
-            let new = asked.filter(|(id, _)| state.registered(exam.id(), *id).is_none());
-            new.map(|&(id, sitting)| {
-                let mut person = Person::from_earlier(state, &from, id).ok_or_else(|| {
+            let reader = reader(state, &caller, &exam);
+            let mut people = Vec::new();
+            for &(id, sitting) in &self.body.people {
+                if state.registered(exam.id(), id).is_some() {
+                    continue;
+                }
+                let mut person = reader.copy(&from, id).ok_or_else(|| {
                     ServiceError::not_found(format!("exam {} has no candidate {id}", from.name))
                 })?;
                 person.patch.sitting = sitting;
-                person
-                    .patch
-                    .preferences
-                    .take_if(|_| state.test(exam.id()).is_some());
-                Ok(person)
-            })
-            .collect::<Result<Vec<_>, ServiceError>>()
+                person.patch.preferences.take_if(|_| reader.owner.is_some());
+                if !has_copy(state, exam.id(), &person) {
+                    people.push(person);
+                }
+            }
+            Ok::<_, ServiceError>(people)
         })?;
         if people.is_empty() {
             return Ok(());
         }
         register(&service, &caller, &exam, people).await.map(drop)
     }
+}
+
+/// Whether an earlier request has copied `person` into `exam`. Somebody who gets a new number is known only by their name
+/// and roll number.
+fn has_copy(state: &State, exam: ExamId, person: &Person) -> bool {
+    if let Some(number) = person.number {
+        return state.registered(exam, number).is_some();
+    }
+    let all = state.registered_after(exam, CandidateId(0));
+    all.filter_map(|id| Some(&state.registered(exam, id)?.registration))
+        .any(|held| held.name == person.name() && Some(&held.roll) == person.patch.roll.as_ref())
 }
 
 /// Registers `people`, and returns their numbers. In a test, whoever has no district gets the test's.
@@ -118,16 +134,16 @@ pub(crate) async fn register(
     let (mut entries, mut rows) = (Vec::new(), Vec::new());
     for Person {
         number,
+        is_carried_over,
         mut patch,
         row,
         ..
     } in people
     {
         let id = number.unwrap_or(next);
-        if number.is_some() {
+        next.0 += u32::from(number.is_none());
+        if is_carried_over {
             patch.electives = patch.electives.map(|own| &own & &offered);
-        } else {
-            next.0 += 1;
         }
         if let Some(district) = district {
             if patch.preferences.as_ref().is_none_or(Vec::is_empty) {

@@ -43,7 +43,7 @@ pub(super) async fn correct_in_exams(
             patch: asked.patch.clone(),
         };
         let checked = service.centre.read(|state| {
-            let checked = Checker::new(state, &exam, service.now()).check(entry);
+            let checked = Checker::new(state, &exam, service.now()).check_correction(entry);
             checked.map(|one| one.matched(state, &Matcher::new(&service, state, exam.id())))
         });
         let mut matches: Vec<_> = checked.iter().flat_map(Accepted::warnings).collect();

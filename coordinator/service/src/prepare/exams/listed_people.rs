@@ -22,6 +22,8 @@ use crate::{Caller, ServiceError};
 pub(crate) struct Person {
     /// `None` for somebody who has no slip yet.
     pub(crate) number: Option<CandidateId>,
+    /// Whether their details come from an earlier exam, whose electives the new paper may lack.
+    pub(crate) is_carried_over: bool,
     pub(crate) patch: Patch,
     pub(crate) batch: String,
     pub(crate) row: ListRow,
@@ -41,27 +43,42 @@ impl Person {
     pub(crate) fn name(&self) -> &str {
         self.patch.name.as_deref().unwrap_or_default()
     }
+}
 
-    /// Returns a candidate of `earlier` with their batch and their row, unless they were removed.
-    pub(crate) fn from_earlier(state: &State, earlier: &Exam, number: CandidateId) -> Option<Self> {
+impl ListReader<'_> {
+    /// Returns a candidate of `earlier` with their batch and their row, unless they were removed. If their number is another
+    /// owner's, they are the person whom this owner knows by that ID and name, or else a new one.
+    pub(crate) fn copy(&self, earlier: &Exam, number: CandidateId) -> Option<Person> {
+        let state = self.state;
         let row = state.registered(earlier.id(), number)?;
         let held = row.removed.is_none().then_some(&row.registration)?;
         let sitting = state
             .sitting_of(earlier.id(), held)
             .and_then(|id| state.sitting(id));
-        Some(Self {
-            number: Some(number),
+        let row = state.list_row(earlier.id(), number).cloned().unwrap_or_default();
+        let number = Some(number).filter(|number| self.may_enrol(*number)).or_else(|| {
+            let (own, known) = self.holder(&row.id)?;
+            (fold(&known.name) == fold(&held.name)).then_some(own)
+        });
+        Some(Person {
+            number,
+            is_carried_over: true,
             patch: Patch {
                 electives: Some(held.choices.electives.clone()),
                 ..carried_over(held.clone())
             },
             batch: sitting.map_or_default(|one| one.title.clone()),
-            row: state.list_row(earlier.id(), number).cloned().unwrap_or_default(),
+            row,
         })
     }
-}
 
-impl ListReader<'_> {
+    fn may_enrol(&self, number: CandidateId) -> bool {
+        let (state, examiner) = (self.state, self.caller.examiner());
+        self.owner
+            .is_none_or(|owner| !state.is_foreign_number(owner, number))
+            && examiner.is_none_or(|own| state.issues_slip(own, number))
+    }
+
     /// Returns the people in the order of the list, and the IDs that are known under another name.
     pub(crate) fn read(&self, names: Vec<ListedName>) -> Result<(Vec<Person>, Vec<NameDoubt>), ServiceError> {
         if names.len() > SLIPS_MAX {
@@ -91,7 +108,7 @@ impl ListReader<'_> {
                     });
                     person.patch.name.take_if(|_| keeps == Some(KeptName::Known));
                 }
-                person.number = Some(number);
+                (person.number, person.is_carried_over) = (Some(number), true);
                 person.patch = over(person.patch, held);
             }
             if !id.is_empty() && person.patch.roll.as_ref().is_none_or(String::is_empty) {
@@ -133,6 +150,7 @@ impl ListReader<'_> {
         row.check()?;
         Ok(Person {
             number: None,
+            is_carried_over: false,
             patch,
             batch: name.batch,
             row,
@@ -144,7 +162,8 @@ impl ListReader<'_> {
     fn holder(&self, id: &str) -> Option<(CandidateId, &Registration)> {
         let number = self
             .state
-            .person_with_id(self.owner.filter(|_| !id.is_empty())?, id)?;
+            .person_with_id(self.owner.filter(|_| !id.is_empty())?, id)
+            .filter(|number| self.may_enrol(*number))?;
         let examiner = self.caller.examiner();
         let mut exams = self.state.exams_of(number).iter().copied();
         let newest = exams.rfind(|exam| examiner.is_none_or(|own| self.state.runs_test(own, *exam)))?;

@@ -20,7 +20,9 @@ impl Handler for MatchChoices {
         let (exam, matches) = (lookup::exam(&service, &self.exam)?, self.body);
         let found = detail(&service, exam.clone()).await?;
         // Refuse once the exam is running, because an offline node may have attempts that the centre does not know of.
-        if found.exam.step >= ExamStep::Running {
+        if found.exam.step >= ExamStep::Running
+            || !found.exam.can(ops_api::prepare::exams::ExamAction::Import)
+        {
             return Err(ServiceError::conflict(
                 "the exam has begun, so nothing is matched for everybody any more; change the details of single candidates",
             ));

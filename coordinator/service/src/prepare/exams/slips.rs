@@ -1,22 +1,25 @@
 //! Issues the printed sign-in slips of people who were registered by name. Each access code is derived from the cluster
 //! key, so a slip can be reprinted from any browser without invalidating the code that somebody is using.
 
-use exams::Registration;
+use exams::{Patch, Registration};
 use ops_api::{
     access::accounts::Secret,
     prepare::{
-        registrations::Correction,
-        slips::{ListSlips, RenewSlip, SLIPS_MAX, Slip},
+        registrations::{Correction, ImportRegistrations, RegistrationChunk, RegistrationEntry},
+        slips::{ListSlips, RenewSlip, RenewSlips, SLIPS_MAX, Slip},
     },
 };
 use protocol::{
     ids::CandidateId,
     roster::{access_code_hash, normal_access_code},
 };
-use state::{Command, State, SubjectCommand, exam::Exam, slips::SlipCommand};
+use state::{Command, State, SubjectCommand, exam::Exam, examiners::ExaminerCommand, slips::SlipCommand};
 
 use super::{correction::correct_in_exams, walk};
-use crate::{Caller, Handler, Service, ServiceError, blocking, lookup, prepare::slip_codes::derived_code};
+use crate::{
+    Caller, Handler, Service, ServiceError, blocking, exam_day::halls::test_sheets, lookup,
+    prepare::slip_codes::derived_code,
+};
 
 impl Handler for RenewSlip {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
@@ -47,8 +50,49 @@ impl Handler for RenewSlip {
     }
 }
 
+impl Handler for RenewSlips {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let exam = lookup::exam(&service, &self.exam)?;
+        // An invigilator can let anybody sign in, so that code goes first. The new slips then end such sign-ins too.
+        Box::pin(test_sheets::replace_codes(&service, &caller, &exam)).await?;
+        let before: Vec<_> = service.centre.read(|state| {
+            let all = state.own_slips(exam.id());
+            all.map(|id| (id, present_code(&service, state, id))).collect()
+        });
+        if before.is_empty() {
+            return Err(ServiceError::conflict(
+                "no slip was renewed, because none of this test's slips is its owner's. If the test was given to her, \
+                 ask officers to give her the former owner's open tests of this class too",
+            ));
+        }
+        let renew = SubjectCommand::Examiners(ExaminerCommand::RenewSlips(exam.id()));
+        service.propose(&caller, Command::Subject(renew)).await?;
+        let renewed = |state: &State| {
+            let entries = before.iter().map(|(id, old)| {
+                let code = present_code(&service, state, *id);
+                (code != *old).then(|| RegistrationEntry {
+                    number: Some(*id),
+                    access_code: code,
+                    patch: Patch::default(),
+                })
+            });
+            entries.collect::<Option<Vec<_>>>()
+        };
+        for chunk in service.wait_until_applied(renewed).await?.chunks(SLIPS_MAX) {
+            let import = ImportRegistrations {
+                exam: exam.name.clone(),
+                body: RegistrationChunk {
+                    entries: chunk.to_vec(),
+                },
+            };
+            Box::pin(import.run(service.clone(), caller.clone())).await?;
+        }
+        Ok(before.into_iter().map(|(id, _)| id).collect())
+    }
+}
+
 impl Handler for ListSlips {
-    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let exam = lookup::exam(&service, &self.exam)?;
         if service
             .centre
@@ -61,7 +105,8 @@ impl Handler for ListSlips {
             let ids = service.centre.read(|state| state.candidates_in(exam.id(), None));
             let (mut slips, timetable) = (Vec::new(), service.centre.read(State::timetable));
             walk(&service, exam.id(), &ids, |state, id, one| {
-                let code = present_code(&service, state, id).filter(|code| works(state, id, code));
+                let code = present_code(&service, state, id)
+                    .filter(|code| may_read(state, &caller, id) && works(state, id, code));
                 // Applicants who were imported later have their codes in a codes file.
                 if code.is_some() || (one.application.is_empty() && ids.len() <= SLIPS_MAX) {
                     let sitting = state.sitting_of(exam.id(), one);
@@ -97,6 +142,12 @@ fn present_code(service: &Service, state: &State, id: CandidateId) -> Option<Str
         state.slip_renewed(id).or(state.slips_since(first))?,
         id,
     ))
+}
+
+/// An examiner whose test has another owner's number reads only its first code. So that owner can end her access by
+/// renewing the slip.
+fn may_read(state: &State, caller: &Caller, id: CandidateId) -> bool {
+    state.slip_renewed(id).is_none() || caller.examiner().is_none_or(|own| state.issues_slip(own, id))
 }
 
 fn works(state: &State, id: CandidateId, code: &str) -> bool {

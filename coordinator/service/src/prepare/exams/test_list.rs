@@ -134,7 +134,7 @@ fn brief_row(state: &State, exam: &Exam, test: &Test, now: Instant) -> TestRow {
             title: one.title,
             opens: one.opens,
             closes: one.closes,
-            is_blocked: board_days::blocked(state, sitting),
+            is_blocked: board_days::warning(state, sitting, now).is_some(),
         }
     };
     let mut batches: Vec<_> = row.joined_sittings().into_iter().map(batch).collect();
@@ -167,6 +167,7 @@ fn whole_row(state: &State, (exam, test): (&Exam, &Test), brief: TestRow, now: I
             .held_marks(exam.id())
             .map_or(0, |held| held.all().len() as u64),
         waits_for_examiner: endings::waits_for_examiner(state, exam.id(), now),
+        has_exposed_slips: state.has_exposed_slips(exam.id()),
         ..brief
     }
 }

@@ -170,6 +170,8 @@ fn write_board(service: &Service, out: impl Write) -> Result<(), ServiceError> {
     let revision = service.centre.read(State::board_revision);
     let held = service.centre.read(State::portal_board);
     let details = service.centre.read(State::board_details);
+    let taker = held.portals.into_iter().find(|one| one.takes_objections);
+    let is_unapproved = |url: &str| !service.centre.read(|state| state.may_link_to(url));
     let board = Board {
         name: if details.name.is_empty() {
             held.name
@@ -181,11 +183,8 @@ fn write_board(service: &Service, out: impl Write) -> Result<(), ServiceError> {
         zones: service.centre.read(|state| state.zone_history().to_vec()),
         exam_servers: service.centre.read(State::listed_exam_servers),
         takes_sheet_objections: true,
-        objections_url: held
-            .portals
-            .into_iter()
-            .find(|one| one.takes_objections)
-            .map(|one| one.url),
+        hides_objections_url: taker.as_ref().is_some_and(|one| is_unapproved(&one.url)),
+        objections_url: taker.map(|one| one.url),
     };
     board
         .write(out, revision.0, &service.cluster_key.board_key())

@@ -1,5 +1,7 @@
 //! Gathers the inputs of an exam's result from the state: keys, marks, rules and orders. Everything here blocks the
 //! thread.
+//!
+//! [`State::result_fingerprint`] must cover whatever is read here, or a change after the final result goes unnoticed.
 
 use std::{collections::BTreeMap, sync::Arc};
 

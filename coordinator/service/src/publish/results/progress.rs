@@ -2,13 +2,11 @@
 
 use exams::Stage;
 use ops_api::publish::{
-    portal::GetSchedule,
+    portal::{GetSchedule, ScheduledPublication},
     results::{GetResultProgress, ResultProgress, ResultStep},
 };
-use protocol::exam::ExamId;
-use state::State;
 
-use super::{handler::on_exam, publications::publish::unfinished, view::View};
+use super::{handler::on_exam, publications::publish::unfinished, revision, view::View};
 use crate::{Caller, Handler, Service, ServiceError};
 
 impl Handler for GetResultProgress {
@@ -18,7 +16,9 @@ impl Handler for GetResultProgress {
         on_exam(&service, &self.exam, move |service, exam| {
             let is_final = publications.iter().any(|one| one.stage.is_final());
             let (mut unmarked, mut blockers) = (0, Vec::new());
-            if service.centre.read(|state| has_undeclared_sheets(state, exam)) {
+            let is_closed = service.centre.read(|state| state.editions(exam).next().is_some());
+            let needs_revision = revision::is_due(service, exam);
+            if needs_revision || (is_closed && !is_final) {
                 let view = View::of(service, exam, None)?;
                 (unmarked, blockers) = (
                     view.results.undecided().count() as u64,
@@ -40,12 +40,14 @@ impl Handler for GetResultProgress {
                 has_portal,
                 publications,
             };
+            let is_current = |one: &ScheduledPublication| !(needs_revision && one.stage.is_final());
             progress.step = match progress.publications.last() {
-                _ if has_portal && progress.unscheduled().is_some() => ResultStep::Schedule,
-                Some(last) if last.unanswered > 0 => ResultStep::Answer,
+                _ if has_portal && progress.unscheduled().is_some_and(is_current) => ResultStep::Schedule,
+                Some(last) if last.unanswered > 0 && !needs_revision => ResultStep::Answer,
                 _ if unmarked > 0 => ResultStep::Mark,
                 _ if !progress.blockers.is_empty() => ResultStep::Rules,
                 _ if !unfinished.is_empty() => ResultStep::Close,
+                _ if needs_revision => ResultStep::Revise,
                 _ if is_final => ResultStep::Done,
                 _ if !has_rules => ResultStep::Rules,
                 Some(last) if last.objections_until > Some(service.now().0) => ResultStep::AwaitObjections,
@@ -56,13 +58,4 @@ impl Handler for GetResultProgress {
         })
         .await
     }
-}
-
-/// Returns whether the latest edition of answer sheets is not yet covered by a final or revised result.
-fn has_undeclared_sheets(state: &State, exam: ExamId) -> bool {
-    let declared = state
-        .publications(exam)
-        .rfind(|one| one.value.stage.is_final())
-        .map(|one| one.at);
-    state.editions(exam).any(|row| declared < Some(row.edition.at))
 }

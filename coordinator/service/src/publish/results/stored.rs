@@ -23,11 +23,19 @@ pub(super) struct Brief {
     pub(super) editions: u32,
     pub(super) candidates: u32,
     pub(super) counts: Counts,
+    /// The state's fingerprint of the result's inputs, taken just before they were read. A publication has none if it
+    /// was taken back, or made before version 0.9.0.
+    #[serde(default)]
+    pub(super) fingerprint: Option<Hash>,
+}
+
+pub(super) fn brief(row: &state::results::Publication) -> Brief {
+    serde_json::from_str(&row.summary).unwrap_or_default()
 }
 
 /// Returns when the first officer requested a publication, as recorded in its manifest.
 pub(crate) fn asked_at(row: &state::results::Publication) -> i64 {
-    serde_json::from_str::<Brief>(&row.summary).unwrap_or_default().at
+    brief(row).at
 }
 
 pub(super) fn row(
@@ -71,6 +79,7 @@ pub(super) async fn write(
     (service, caller): (&Service, &Caller),
     exam: ExamId,
     (publication, root): (Publication, Hash),
+    fingerprint: Option<Hash>,
 ) -> Result<state::results::Publication, ServiceError> {
     service.has_room()?;
     let Publication { files, manifest, .. } = publication;
@@ -95,6 +104,7 @@ pub(super) async fn write(
         editions: manifest.editions.len() as u32,
         candidates: manifest.candidates,
         counts: manifest.counts,
+        fingerprint,
     };
     Ok(state::results::Publication {
         number: manifest.heading.number,

@@ -3,6 +3,7 @@
 
 mod attendance;
 mod banks;
+mod colleagues;
 mod create;
 mod doubts;
 mod ending;

@@ -125,8 +125,14 @@ async fn one_officer_runs_an_exam_alone_and_the_publication_says_so() {
         board.get("asha", "sittings/1/analysis").await,
         "sealed until you have closed",
     );
+    let lacks_copy = async || {
+        let overview = board.get("asha", "overview").await.unwrap();
+        overview["problems"].to_string().contains("on the same disk")
+    };
+    assert!(!lacks_copy().await);
     board.post("asha", "exams/tet/closing", json!({})).await.unwrap();
     board.signed().await;
+    assert!(lacks_copy().await);
     board
         .post(
             "asha",

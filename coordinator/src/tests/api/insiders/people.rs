@@ -385,7 +385,7 @@ async fn two_applications_of_one_person_are_named_until_one_is_corrected_or_remo
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_row_of_an_order_that_names_two_people_is_doubted() {
+async fn a_row_that_names_two_people_is_refused_in_a_list_and_doubted_in_an_order() {
     let board = Board::with_paper(PAPER).await;
     board
         .post("asha", "exams", json!({ "name": "next", "title": "Next" }))
@@ -397,6 +397,19 @@ async fn a_row_of_an_order_that_names_two_people_is_doubted() {
         &[entry(8, "Uma Vijay Kale", "Mira"), entry(9, "Ravi Kale", "Lata")],
     )
     .await;
+    // An exam that is still open keeps its numbers from strangers too.
+    for (field, other) in [("name", "Ganesh Pawar"), ("date_of_birth", "1999-09-09")] {
+        let mut stranger = entry(9, "Ravi Kale", "Lata");
+        stranger["patch"][field] = other.into();
+        let list = json!({ "entries": [stranger] });
+        let taken = board.post("asha", "exams/tet/registrations", list).await;
+        refused(taken, "is that of Ravi Kale");
+    }
+    let mut stranger = entry(9, "Ganesh Pawar", "Lata");
+    stranger["patch"]["date_of_birth"] = "1999-09-09".into();
+    let list = json!({ "entries": [stranger] });
+    let taken = board.post("asha", "exams/next/registrations", list).await;
+    refused(taken, "is that of Ravi Kale");
     let rows = json!([
         { "number": 8, "application": "A8", "name": "KALE, UMA V." },
         { "number": 8, "application": "A9" },

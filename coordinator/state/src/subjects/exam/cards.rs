@@ -10,6 +10,9 @@ use crate::{model::effects::Changes, state::State};
 impl State {
     /// Hashes everything that an admit card shows about one registration, except titles. The result is stored, so never
     /// change its inputs.
+    ///
+    /// It takes the sitting to last as long as was planned. Time that the board adds at the end makes no card wrong,
+    /// because nobody comes at another time or to another place.
     pub fn card_fingerprint(
         &self,
         timetable: &Timetable,
@@ -17,10 +20,13 @@ impl State {
         one: &Registration,
         code_hash: Hash,
     ) -> u64 {
-        let times = timetable
-            .slot(exam, one)
-            .shift()
-            .map(|shift| (shift.opens, shift.ends, shift.duration_ms));
+        let times = timetable.slot(exam, one).shift().map(|shift| {
+            let planned = self.sitting(shift.sitting);
+            let ends = planned.map_or(shift.ends, |planned| {
+                shift.opens.plus_ms(planned.closes.since_ms(planned.opens))
+            });
+            (shift.opens, ends, shift.duration_ms)
+        });
         let venue = one
             .district
             .and_then(|district| self.venue(district, &one.seat.hall.centre));

@@ -67,8 +67,8 @@ impl State {
         }
     }
 
-    /// Returns the name under which a number is registered in a closed exam, unless `name` and `date_of_birth` clearly
-    /// identify the same person. The number must not go to somebody else, because its access code opens that exam's
+    /// Returns the name under which a number is registered in a closed exam, unless `name` or `date_of_birth` is as
+    /// that exam has it. The number must not go to somebody else, because its access code opens that exam's
     /// records.
     pub fn other_holder(&self, id: CandidateId, name: &str, date_of_birth: &str) -> Option<&str> {
         let closed = self

@@ -21,7 +21,8 @@ impl State {
         self.is_one_pc() || !self.is_examiners_exam(sitting.exam())
     }
 
-    /// Returns the days between `from` and `until` on which the district's own nodes serve no examiner's test.
+    /// Returns the days between `from` and `until` on which the district's own nodes serve no examiner's test. A
+    /// sitting takes no day unless those nodes serve one of its candidates.
     pub fn board_days(&self, district: DistrictId, from: Instant, until: Instant) -> BTreeSet<Day> {
         let own = self
             .active_sittings()
@@ -31,7 +32,12 @@ impl State {
             .filter(crate::Terms::takes_place);
         held.flat_map(|terms| {
             let last = terms.closes().plus_ms(terms.planned.duration_ms.into());
-            self.zone().days(terms.opens().max(from), last.min(until))
+            let mut days = self
+                .zone()
+                .days(terms.opens().max(from), last.min(until))
+                .peekable();
+            let is_sat = days.peek().is_some() && !self.members_at(terms.site, &terms).is_empty();
+            days.filter(move |_| is_sat)
         })
         .collect()
     }

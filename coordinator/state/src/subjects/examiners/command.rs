@@ -12,7 +12,9 @@ use protocol::{
 };
 use serde::{Deserialize, Serialize};
 
-use super::{ExaminerId, Side, TEST_NAME_PREFIX, TESTS_LEVEL, Test, TestOptions};
+use super::{
+    ExaminerId, Side, TEST_NAME_PREFIX, TESTS_LEVEL, Test, TestOptions, people::OWNED_NUMBERS_LEVEL,
+};
 use crate::{
     model::{
         bounds::{count_within, room},
@@ -68,6 +70,8 @@ pub enum ExaminerCommand {
     SetColleagues(ExamId, BTreeSet<ExaminerId>) = 5,
     /// Gives a test to another examiner, and removes its colleagues. It is an act that only officers approve.
     Give(ExamId, ExaminerId) = 6,
+    /// Like [`SlipCommand::Renew`], for all of [`State::own_slips`].
+    RenewSlips(ExamId) = 7,
 }
 
 impl Rules for ExaminerCommand {
@@ -80,13 +84,20 @@ impl Rules for ExaminerCommand {
             Self::SetOptions(..) => ("change test", Idempotent, Audited),
             Self::SetColleagues(..) => ("set examiners of test", Idempotent, Audited),
             Self::Give(..) => ("give test", Idempotent, Audited),
+            Self::RenewSlips(_) => {
+                return CommandSpec::new("renew slips", OWNED_NUMBERS_LEVEL, AtMostOnce, Audited);
+            }
         };
         CommandSpec::new(name, TESTS_LEVEL, retry, audit)
     }
 
     fn needs_two_officers(&self, _: &State) -> bool {
         match self {
-            Self::Create(_) | Self::OwnBlob(..) | Self::ReserveNumbers(..) | Self::Draw(..) => false,
+            Self::Create(_)
+            | Self::OwnBlob(..)
+            | Self::ReserveNumbers(..)
+            | Self::Draw(..)
+            | Self::RenewSlips(_) => false,
             Self::SetOptions(..) | Self::SetColleagues(..) | Self::Give(..) => true,
         }
     }
@@ -108,7 +119,7 @@ impl Rules for ExaminerCommand {
                 state.check_owner(*owner)?;
                 state.check_paper_draw(sources, blueprint)
             }
-            Self::SetOptions(exam, _) => known_test(state, *exam).map(drop),
+            Self::SetOptions(exam, _) | Self::RenewSlips(exam) => known_test(state, *exam).map(drop),
             Self::SetColleagues(exam, colleagues) => {
                 count_within("examiners of a test", colleagues.len(), COLLEAGUES_MAX)?;
                 let held = &known_test(state, *exam)?.colleagues;
@@ -171,17 +182,21 @@ impl Rules for ExaminerCommand {
             }
             Self::SetColleagues(exam, colleagues) => {
                 let mut test = known_test(state, *exam)?.clone();
+                // A colleague whose account is gone has left earlier.
+                let mut leaving = test.colleagues.difference(colleagues);
+                if leaving.any(|one| state.examiner(*one).is_some()) {
+                    state.expose_slips(*exam, at, changes);
+                }
                 test.colleagues.clone_from(colleagues);
                 test.colleagues.remove(&test.owner);
                 state.subjects.examiners.tests.put(changes, *exam, test);
             }
-            Self::Give(exam, to) => {
-                let mut test = known_test(state, *exam)?.clone();
-                state.note_former_owner(*exam, test.owner, changes);
-                (test.owner, test.colleagues) = (*to, BTreeSet::new());
-                state.subjects.examiners.tests.hold(*exam, test);
-                state.send_test(*exam, at, changes);
-                state.queue_for_rulings(*exam, at, changes);
+            Self::Give(exam, to) => give(state, *exam, *to, at, changes)?,
+            Self::RenewSlips(exam) => {
+                for id in state.own_slips(*exam).collect::<Vec<_>>() {
+                    SlipCommand::Renew(id).apply(state, by, at, changes)?;
+                }
+                state.subjects.examiners.exposed.remove(changes, exam);
             }
         }
         Ok(Outcome::Done)
@@ -210,6 +225,7 @@ impl Rules for ExaminerCommand {
                 format!("{} is also run by {}", test(exam), names.join(", "))
             }
             Self::Give(exam, to) => format!("{} goes to {}", test(exam), state.examiner_name(*to)),
+            Self::RenewSlips(exam) => test(exam),
         }
     }
 }
@@ -239,6 +255,24 @@ impl State {
         let account = self.registry.access.accounts.get(&Number(id.0));
         account.map_or("the officer", |account| &account.profile.name)
     }
+}
+
+fn give(
+    state: &mut State,
+    exam: ExamId,
+    to: ExaminerId,
+    at: Instant,
+    changes: &mut Changes,
+) -> Result<(), Rejection> {
+    let mut test = known_test(state, exam)?.clone();
+    state.hand_over_people(exam, to, at, changes);
+    state.expose_slips(exam, at, changes);
+    state.note_former_owner(exam, test.owner, changes);
+    (test.owner, test.colleagues) = (to, BTreeSet::new());
+    state.subjects.examiners.tests.hold(exam, test);
+    state.send_test(exam, at, changes);
+    state.queue_for_rulings(exam, at, changes);
+    Ok(())
 }
 
 fn known_test(state: &State, exam: ExamId) -> Result<&Test, Rejection> {

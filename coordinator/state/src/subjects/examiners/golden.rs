@@ -106,6 +106,12 @@ pub(crate) fn prepare_golden() -> State {
     };
     let tests = &mut world.state.subjects.examiners.tests;
     tests.put(&mut Changes::default(), ExamId::of("g"), test);
+    let exposed = &mut world.state.subjects.examiners.exposed;
+    exposed.put(
+        &mut Changes::default(),
+        ExamId::of("g"),
+        protocol::time::Instant(100),
+    );
     world.state
 }
 
@@ -152,12 +158,18 @@ pub(crate) fn golden() -> Golden {
                 Examiners(ExaminerCommand::Give(exam, FARID)),
                 "level 12|give test|test test-t goes to Farid||asked by  Asha",
             ),
+            (
+                "1b 07 fd45a85ef692bf024c",
+                Examiners(ExaminerCommand::RenewSlips(exam)),
+                "level 13|renew slips|test test-t||",
+            ),
         ],
         rows: &[
             "cd 805a31dee1a2a0d3, 01 01 0102 01 0100 09",
             "ce 07x32, 01 0101",
             "cf 00000001, 01 01",
             "d0 000186a1, 01 05 fd45a85ef692bf024c",
+            "c6 805a31dee1a2a0d3, 01 c8",
             "df 0001 4c02bf92f65ea845, 01 c8 00",
         ],
     }

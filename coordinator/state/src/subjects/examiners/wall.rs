@@ -1,9 +1,10 @@
 //! The wall between tests and the board's exams. Handlers call each other past the service's permission check, so the
-//! state machine itself applies three rules to every command:
+//! state machine itself applies four rules to every command:
 //!
 //! 1. An examiner may issue only the commands listed here, and everything that they name must be hers.
 //! 2. Nobody may name something of the board's together with something of a test's.
 //! 3. An account without the role officer changes nothing of an examiner's.
+//! 4. A candidate number enters only its owner's tests, and only their examiners replace its code.
 
 use std::collections::BTreeSet;
 
@@ -14,7 +15,7 @@ use protocol::{
     ids::{CandidateId, DistrictId, PaperId, PaperRef, SittingId},
 };
 
-use super::{ExaminerCommand, ExaminerId, Side, TESTS_LEVEL};
+use super::{ExaminerCommand, ExaminerId, Side, TESTS_LEVEL, people::OWNED_NUMBERS_LEVEL};
 use crate::{
     SubjectCommand,
     model::{
@@ -78,7 +79,8 @@ impl State {
             return Ok(());
         }
         let things = things_of(&stamped.command);
-        if let Some(examiner) = self.examiner_by(&stamped.by)? {
+        let examiner = self.examiner_by(&stamped.by)?;
+        if let Some(examiner) = examiner {
             if things.iter().any(|thing| matches!(thing, Thing::Forbidden)) {
                 return Err(Rejection::NotPossible(
                     "an examiner cannot do this; ask an officer".into(),
@@ -102,8 +104,42 @@ impl State {
             ));
         }
         self.check_one_side(&things)?;
+        if self.level() >= OWNED_NUMBERS_LEVEL {
+            self.check_numbers(examiner, &stamped.command)?;
+        }
         self.check_planned_batch(&stamped.command)?;
         self.check_district_of_test(&stamped.command)
+    }
+
+    /// Applies the fourth rule. `examiner` is the command's author.
+    fn check_numbers(&self, examiner: Option<ExaminerId>, command: &Command) -> Result<(), Rejection> {
+        let is_others = |id| examiner.is_some_and(|own| !self.issues_slip(own, id));
+        let refused = match command {
+            Command::Subject(SubjectCommand::Slips(SlipCommand::Renew(id))) => {
+                Some(*id).filter(|id| is_others(*id))
+            }
+            Command::Subject(SubjectCommand::Exam(command)) => {
+                entries_of(command).and_then(|(exam, entries)| {
+                    let owner = self.test(exam)?.owner;
+                    let is_refused = |one: &&Entry| match self.registered(exam, one.id) {
+                        Some(_) => one.code_hash.is_some() && is_others(one.id),
+                        None => self.is_foreign_number(owner, one.id) || is_others(one.id),
+                    };
+                    entries.iter().find(is_refused).map(|one| one.id)
+                })
+            }
+            Command::Decide {
+                act: Act::Subject(SubjectCommand::Countersigned(wrapped)),
+                ..
+            } => return self.check_numbers(examiner, wrapped.command()),
+            _ => None,
+        };
+        refused.map_or(Ok(()), |id| {
+            Err(Rejection::NotPossible(format!(
+                "candidate {id} has their slip from another examiner; ask that examiner or an officer for it, \
+                 or add this person by name"
+            )))
+        })
     }
 
     fn is_hers(&self, examiner: ExaminerId, thing: Thing<'_>) -> bool {
@@ -342,6 +378,7 @@ fn things_of_subject(command: &SubjectCommand) -> Vec<Thing<'_>> {
         S::Examiners(
             ExaminerCommand::ReserveNumbers(exam, _)
             | ExaminerCommand::SetOptions(exam, _)
+            | ExaminerCommand::RenewSlips(exam)
             | ExaminerCommand::SetColleagues(exam, _),
         )
         | S::Slips(SlipCommand::Use(exam) | SlipCommand::Hide(exam, _))

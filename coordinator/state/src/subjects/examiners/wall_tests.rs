@@ -15,6 +15,7 @@ use super::{
 use crate::{
     Act, Command, NewSitting, Outcome, Rejection, Stamped, State, SubjectCommand,
     banks::BankCommand,
+    class_lists::{ClassListCommand, ListRow},
     exam::{Entry, ExamCommand},
     slips::SlipCommand,
     test_banks::{BankFile, TestBankCommand},
@@ -263,16 +264,111 @@ fn a_test_that_two_officers_give_away_takes_its_paper_and_people_along() {
             state.has_person(who, test.person),
         ]
     };
-    for officer in ["Asha", "Balu"] {
-        assert_eq!([has(&state, ESHA), has(&state, FARID)], [[true; 3], [false; 3]]);
-        let act = Act::Subject(SubjectCommand::Examiners(ExaminerCommand::Give(
-            test.exam(),
-            FARID,
-        )));
-        let officer = Some(officer.into());
-        issue(&mut state, AS_OFFICER, Command::Decide { act, officer }).unwrap();
-    }
+    assert_eq!([has(&state, ESHA), has(&state, FARID)], [[true; 3], [false; 3]]);
+    give(&mut state, test, FARID);
     assert_eq!([has(&state, ESHA), has(&state, FARID)], [[false; 3], [true; 3]]);
+}
+
+fn give(state: &mut State, test: Held, to: ExaminerId) {
+    for officer in ["Asha", "Balu"] {
+        let act = Act::Subject(SubjectCommand::Examiners(ExaminerCommand::Give(test.exam(), to)));
+        let officer = Some(officer.into());
+        issue(state, AS_OFFICER, Command::Decide { act, officer }).unwrap();
+    }
+}
+
+/// Registers somebody without a district, so that they can be in tests that have the same time.
+fn enrol(test: Held, id: CandidateId, code_hash: Option<Hash>) -> Command {
+    let patch = Patch {
+        name: Some("N".into()),
+        ..Patch::default()
+    };
+    of_exam(ExamCommand::Register(
+        test.exam(),
+        vec![Entry { id, code_hash, patch }],
+    ))
+}
+
+#[test]
+fn a_copy_that_an_older_version_stored_gives_no_power_over_its_numbers() {
+    let (mut state, [hers, his, _]) = three_sides();
+    let later = hold(&mut state, AS_FARID, Some(FARID), "test-later");
+    let colleagues = |all: &[ExaminerId]| {
+        let command = ExaminerCommand::SetColleagues(hers.exam(), all.iter().copied().collect());
+        decide(Act::Subject(SubjectCommand::Examiners(command)))
+    };
+    let id = hers.person;
+    let note = |test: Held, id| {
+        let row = ListRow {
+            id: "S1".into(),
+            columns: Vec::new(),
+        };
+        let note = ClassListCommand::Note(test.exam(), vec![(id, row)]);
+        Command::Subject(SubjectCommand::ClassLists(note))
+    };
+    let renew = || Command::Subject(SubjectCommand::Slips(SlipCommand::Renew(id)));
+    for (by, command) in [
+        (AS_ESHA, enrol(hers, id, Some(Hash::ZERO))),
+        (AS_ESHA, colleagues(&[FARID])),
+        (AS_FARID, note(his, id)),
+        (AS_FARID, enrol(his, id, None)),
+        (AS_ESHA, colleagues(&[])),
+        (AS_FARID, renew()),
+    ] {
+        issue(&mut state, by, command).unwrap();
+    }
+    assert_eq!(state.person_with_id(FARID, "S1"), Some(id));
+
+    issue(&mut state, "ops", Command::FinishUpgrade { level: 13 }).unwrap();
+    for command in [
+        renew(),
+        enrol(his, id, Some(Hash([1; 32]))),
+        enrol(later, id, None),
+    ] {
+        refused(&state, AS_FARID, command, "from another examiner");
+    }
+    refused(
+        &state,
+        AS_OFFICER,
+        enrol(later, id, None),
+        "from another examiner",
+    );
+    assert_eq!(state.own_slips(his.exam()).count(), 0);
+    assert_eq!(state.person_with_id(FARID, "S1"), None);
+    for (by, command) in [
+        (AS_FARID, enrol(his, id, None)),
+        (AS_FARID, note(later, later.person)),
+        (AS_FARID, enrol(later, later.person, Some(Hash::ZERO))),
+        (AS_ESHA, renew()),
+    ] {
+        issue(&mut state, by, command).unwrap();
+    }
+    assert_eq!(state.person_with_id(FARID, "S1"), Some(later.person));
+}
+
+#[test]
+fn people_go_with_a_given_test_unless_its_owner_still_has_an_open_one_with_them() {
+    let (mut state, [first, ..]) = three_sides();
+    issue(&mut state, "ops", Command::FinishUpgrade { level: 13 }).unwrap();
+    let second = hold(&mut state, AS_ESHA, Some(ESHA), "test-second");
+    let reserve = own(ExaminerCommand::ReserveNumbers(first.exam(), 3));
+    let Ok(Outcome::Numbers(start)) = issue(&mut state, AS_ESHA, reserve) else {
+        panic!("no number was reserved");
+    };
+    let people = [0, 1, 2].map(|place| CandidateId(start.0 + place));
+    for (test, id) in people
+        .map(|id| (first, id))
+        .into_iter()
+        .chain([(second, people[1])])
+    {
+        issue(&mut state, AS_ESHA, enrol(test, id, Some(Hash::ZERO))).unwrap();
+    }
+    let issuers = |state: &State| [ESHA, FARID].map(|who| people.map(|id| state.issues_slip(who, id)));
+    give(&mut state, first, FARID);
+    assert_eq!(issuers(&state), [[false, true, false], [true, false, true]]);
+    assert!(state.has_exposed_slips(first.exam()) && state.has_exposed_slips(second.exam()));
+    give(&mut state, second, FARID);
+    assert_eq!(issuers(&state), [[false; 3], [true; 3]]);
 }
 
 #[test]

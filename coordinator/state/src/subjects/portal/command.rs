@@ -1,7 +1,10 @@
 //! The commands about portals, notices and objections, and their entries in the audit log. None of them changes a
-//! result, so one person can issue each alone.
+//! result, so one person can issue each alone, except the approval of links.
 
-use std::{collections::BTreeMap, ops::Bound};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    ops::Bound,
+};
 
 use exams::board::BoardDetails;
 use exams::portal::{
@@ -42,6 +45,10 @@ const PORTALS_MAX: usize = 16;
 const NOTICES_MAX: usize = 20;
 const LANGUAGES_MAX: usize = 16;
 const URL_BYTES_MAX: usize = 200;
+/// The feature level from which a link needs the officers' approval.
+pub(super) const APPROVED_LEVEL: u16 = 13;
+const LINKS_AT_ONCE_MAX: usize = 200;
+const LINK_BYTES_MAX: usize = 300;
 const CA_BYTES_MAX: usize = 16 * 1024;
 const CURSOR_BYTES_MAX: usize = 100;
 /// The maximum number of objections over the cluster's lifetime.
@@ -75,12 +82,17 @@ pub enum PortalCommand {
     SetBoard(BoardDetails) = 9,
     /// Like [`Self::Collect`], for objections whose promised evidence file has not reached the portal.
     CollectAwaitingEvidence(ExamId, Vec<(CandidateId, Objection)>) = 10,
+    /// Lets portals and nodes link to these addresses. It is an act.
+    ApproveLinks(BTreeSet<String>) = 11,
 }
 
 impl Rules for PortalCommand {
     fn spec(&self) -> CommandSpec {
         let (name, retry, audit) = match self {
             Self::SetBoard(_) => return CommandSpec::new("set board's details", 10, AtMostOnce, Audited),
+            Self::ApproveLinks(_) => {
+                return CommandSpec::new("approve links", APPROVED_LEVEL, AtMostOnce, Audited);
+            }
             Self::SetPortal(_) => ("invite portal", AtMostOnce, Audited),
             Self::RemovePortal(_) => ("remove portal", AtMostOnce, Audited),
             Self::PostNotice(_) => ("post notice", AtMostOnce, Audited),
@@ -102,7 +114,7 @@ impl Rules for PortalCommand {
     }
 
     fn needs_two_officers(&self, _: &State) -> bool {
-        false
+        matches!(self, Self::ApproveLinks(_))
     }
 
     fn check(&self, state: &State, at: Instant) -> Result<(), Rejection> {
@@ -128,6 +140,7 @@ impl Rules for PortalCommand {
                 room("portals", others.count(), PORTALS_MAX)
             }
             Self::SetBoard(details) => check_details(details),
+            Self::ApproveLinks(urls) => check_links(urls),
             Self::RemovePortal(url) => known_portal(url),
             Self::PostNotice(texts) => check_notice(state, texts),
             Self::RemoveNotice(id) => {
@@ -197,6 +210,7 @@ impl Rules for PortalCommand {
                 tables.board_details.put(changes, (), details.clone());
                 change_board(state, at, changes, |_| ());
             }
+            Self::ApproveLinks(urls) => state.approve_links(urls, changes),
             Self::SetPortal(new) => change_board(state, at, changes, |board| board.set_portal(new)),
             Self::RemovePortal(url) => change_board(state, at, changes, |board| {
                 board.portals.retain(|one| one.url != *url);
@@ -265,6 +279,7 @@ impl Rules for PortalCommand {
                     .collect();
                 format!("in {}: {:.100}", list(texts.keys()), words.join(" "))
             }
+            Self::ApproveLinks(urls) => urls.iter().cloned().collect::<Vec<_>>().join(", "),
             Self::SetBoard(details) => describe_details(details),
             Self::RemoveNotice(id) => format!("the notice of {}", utc(*id)),
             Self::Schedule(exam, number, timing) => {
@@ -313,6 +328,17 @@ fn check_text(what: &str, text: &str) -> Result<(), Rejection> {
         return Err(Rejection::Empty { what: what.into() });
     }
     invalid(text_refusal(text))
+}
+
+fn check_links(urls: &BTreeSet<String>) -> Result<(), Rejection> {
+    if urls.is_empty() {
+        return Err(Rejection::Empty {
+            what: "the list of addresses".into(),
+        });
+    }
+    count_within("addresses at once", urls.len(), LINKS_AT_ONCE_MAX)?;
+    urls.iter()
+        .try_for_each(|url| text("an address", url, LINK_BYTES_MAX))
 }
 
 fn check_details(details: &BoardDetails) -> Result<(), Rejection> {

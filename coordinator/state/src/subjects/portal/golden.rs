@@ -101,6 +101,7 @@ pub(crate) fn golden() -> Golden {
                 is_accepted: false,
             },
         ),
+        C::ApproveLinks(["u".into()].into()),
     ];
     let expected = commands.into_iter().zip(EXPECTED);
     Golden {
@@ -113,7 +114,7 @@ pub(crate) fn golden() -> Golden {
 
 const NOTICE: (&str, &str) = ("0b02 01 02656e 016e", "level 9|post notice|in en: n||");
 
-const EXPECTED: [(&str, &str); 13] = [
+const EXPECTED: [(&str, &str); 14] = [
     (
         "0b00 0175 0163 00 01",
         "level 9|invite portal|u, which takes objections||",
@@ -151,6 +152,7 @@ const EXPECTED: [(&str, &str); 13] = [
         "0b08fde9f58b102e49bb27 01 4d 0161 00",
         "level 9|answer objection|candidate 77 in publication 1 of exam e: rejected||",
     ),
+    ("0b0b 01 0175", "level 13|approve links|u||asked by  Asha"),
 ];
 
 const ROWS: &[&str] = &[
@@ -165,6 +167,7 @@ const ROWS: &[&str] = &[
     "70 135e48e7e8a6c46c54b691dc13e3ce20b8426755ed52ad5f93ebb4b66215b318 27bb492e108bf5e9, 01 016b",
     "ab27bb492e108bf5e900000001 0000004e 0000, 01 78",
     "af, 01 0142 03313030 056140622e63 01 02656e 0170",
+    "da, 01 01 0175",
     "e1 00x7 00, 01 00 0175 0162 02",
     "e1 00x7 01, 01 01 0175 0162 02",
     "e1 00x7 02, 01 02 0175 0162 02",

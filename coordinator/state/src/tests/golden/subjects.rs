@@ -21,6 +21,7 @@ use crate::{
     subjects::{
         closings::ClosingCommand,
         exam::{ExamCommand, ExamSettings, GOLDEN_SITTING},
+        examiners::ExaminerCommand,
         incidents::IncidentCommand,
     },
 };
@@ -110,13 +111,7 @@ fn subjects_write_their_golden_audit_entries_and_rows() {
         }
         let state = founding.as_mut().unwrap_or(&mut state);
         for (_, command, expected) in golden.commands {
-            // An exam has only one first closing, so the second form of it needs a state of its own.
-            let entry = match command {
-                SubjectCommand::Closing(ClosingCommand::CloseWithScale(..)) => {
-                    apply(&mut before_closing(), command)
-                }
-                _ => apply(state, command),
-            };
+            let entry = apply_where_possible(state, command);
             wrong.extend((entry != expected).then(|| format!("`{entry}` is not `{expected}`")));
         }
         if is_portal {
@@ -129,6 +124,21 @@ fn subjects_write_their_golden_audit_entries_and_rows() {
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+/// Applies a golden command to `state`, or to a state of its own if it needs one.
+fn apply_where_possible(state: &mut State, command: SubjectCommand) -> String {
+    match command {
+        // An exam has only one first closing, and this is the second form of it.
+        SubjectCommand::Closing(ClosingCommand::CloseWithScale(..)) => apply(&mut before_closing(), command),
+        // The subject's other commands keep running at the level of their release.
+        SubjectCommand::Examiners(ExaminerCommand::RenewSlips(_)) => {
+            let mut upgraded = state.clone();
+            must_apply(&mut upgraded, Command::FinishUpgrade { level: 13 });
+            apply(&mut upgraded, command)
+        }
+        _ => apply(state, command),
+    }
 }
 
 /// The state after the golden commands that precede the first closing.

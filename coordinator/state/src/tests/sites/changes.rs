@@ -253,6 +253,23 @@ fn a_card_is_outdated_by_its_venues_address() {
     assert!(of_district != invited && invited != fingerprint(&world));
 }
 
+#[test]
+fn a_card_is_outdated_by_a_later_opening_and_not_by_more_time() {
+    let mut world = three_venues();
+    let (exam, id) = (ExamId::of("tet"), CandidateId(11));
+    let fingerprint = |world: &World| {
+        let (state, row) = (&world.state, world.state.registered(exam, id).unwrap());
+        state.card_fingerprint(&state.timetable(), (exam, id), &row.registration, Hash::ZERO)
+    };
+    let printed = fingerprint(&world);
+    for venues in [&["A"][..], &[]] {
+        world.apply(act(Change::MoreTime(10 * MINUTE), venues));
+        assert_eq!(fingerprint(&world), printed);
+    }
+    world.apply(act(Change::StartLate(10 * MINUTE), &[]));
+    assert_ne!(fingerprint(&world), printed);
+}
+
 fn any_change() -> impl Strategy<Value = (u8, u32, usize)> {
     (0..13_u8, 1..500_u32, 0..4_usize)
 }

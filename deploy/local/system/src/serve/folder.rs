@@ -159,7 +159,7 @@ impl Folder {
                  students go on: see \"Read an old disk\" in the manual's page \"Recover\"."
             ));
             say(format_args!(
-                "This PC has no backup yet. Set one up again: see \"Key and backup\" in the console."
+                "This PC has no backup on a drive yet. Set one up again: see \"Key and backup\" in the console."
             ));
         } else {
             let (zone, sentence) = crate::zone::choose(options.zone.as_ref());

@@ -143,6 +143,7 @@ impl Bench {
             elsewhere,
             release: ReleaseState::Released,
             stay,
+            has_new_code: false,
         };
         decide_start(&self.state, request, now)
     }

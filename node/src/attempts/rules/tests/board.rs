@@ -41,6 +41,7 @@ fn start(
         elsewhere: Elsewhere::Refuse,
         release: ReleaseState::Released,
         stay,
+        has_new_code: false,
     };
     let events = decide_start(&bench.state, request, now).unwrap();
     bench.apply(events.clone(), node, now);

@@ -24,6 +24,7 @@ fn an_attempt_starts_only_while_its_sitting_is_open_and_released() {
         elsewhere: Elsewhere::Refuse,
         release: ReleaseState::Sealed,
         stay: None,
+        has_new_code: false,
     };
     assert_eq!(
         decide_start(&bench.state, sealed, OPENS),

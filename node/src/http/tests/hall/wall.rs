@@ -174,7 +174,7 @@ async fn no_test_is_served_on_the_boards_day_or_runs_into_it() {
 }
 
 #[tokio::test]
-async fn the_sole_officers_test_takes_no_day() {
+async fn neither_a_sitting_without_candidates_nor_the_sole_officers_test_takes_a_day() {
     let school = School::with_tests().await;
     let (now, node) = (Instant(OPENS), &school.node);
     assert!(!wall::has_board_day(&node.feed.catalogue(), now, now));
@@ -183,6 +183,10 @@ async fn the_sole_officers_test_takes_no_day() {
         batch: batch_of("own"),
         ..node.feed.catalogue().sittings[&SittingId(11)].clone()
     }));
+    assert!(!wall::has_board_day(&node.feed.catalogue(), now, now));
+    let person = node.feed.catalogue().person(CandidateId(1)).unwrap().clone();
+    let page = EntrantsPage::new(ExamId::of("own"), 0, vec![entrant(person)]);
+    node.receive(Document::Entrants(page));
     assert!(wall::has_board_day(&node.feed.catalogue(), now, now));
     node.receive(Document::Test(
         ExamId::of("own"),

@@ -95,6 +95,7 @@ impl Next {
             ExamStep::Closing => Step::Closing
                 .says(t("closings.sheets_are_being_written"))
                 .link(at("/closing"), t("exams.watch_it")),
+            ExamStep::Closed if exam.needs_revision => Self::revise(exam),
             ExamStep::Closed if exam.has_slips() => exam
                 .published
                 .map_or(Step::Result, |_| Step::End)
@@ -106,6 +107,12 @@ impl Next {
                 Some(stage) => Step::Result.says(t("steps.stage_is_published").with("stage", stage.name())),
             },
         }
+    }
+
+    fn revise(exam: &ExamRow) -> Self {
+        Step::Publication
+            .says(t("steps.result_has_changed"))
+            .link(format!("/exams/{}/publications", exam.name), t("steps.publish"))
     }
 
     /// Takes the next step of a test from the service, which also has the words for it.
@@ -174,6 +181,7 @@ impl Next {
                 let until = last.objections_until.unwrap_or_default();
                 Step::Objections.says(t("steps.can_object_until").with("time", until.moment()))
             }
+            (ResultStep::Revise, _) => Self::revise(exam),
             (ResultStep::Done, _) => Step::End.says(t("steps.result_is_published")),
             (ResultStep::Publish, _) | (_, None) => Step::Publication
                 .says(t("steps.check_and_publish"))
@@ -182,11 +190,12 @@ impl Next {
     }
 
     /// Adjusts the next step for a class test, which needs neither rules nor a final result. Once closing, marking and
-    /// objections are done, all that remains is to show the marks to the class.
+    /// objections are done, all that remains is to show the marks to the class, unless it has an outdated final result.
     pub(super) fn for_class_test(self, exam: &ExamRow, shown: Option<&ShownMarks>) -> Self {
         let next =
             match shown.filter(|_| !matches!(self.step, Step::Closing | Step::Marking | Step::Objections)) {
                 None => return self,
+                Some(_) if exam.needs_revision => return self,
                 Some(one) if one.is_current => Step::End.says(t("class.marks_are_shown")),
                 Some(one) if one.shown_at.is_some() => Step::Result.says(t("class.marks_are_older")),
                 Some(_) => Step::Result.says(t("closings.exam_is_closed")),

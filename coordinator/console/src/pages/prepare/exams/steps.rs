@@ -239,8 +239,8 @@ impl Steps<'_> {
             Step::Release => is_planned && self.release_link().is_none(),
             Step::Marking => self.progress.as_ref().is_some_and(|one| one.unmarked == 0),
             Step::Rules => self.rules.is_some(),
-            Step::Publication => exam.published.is_some_and(exams::Stage::is_final),
-            Step::Portal => newest.is_some() && self.unscheduled().is_none(),
+            Step::Publication => exam.published.is_some_and(exams::Stage::is_final) && !exam.needs_revision,
+            Step::Portal => newest.is_some() && self.unscheduled().is_none() && !exam.needs_revision,
             Step::Result if self.progress.as_ref().is_some_and(|one| !one.blockers.is_empty()) => false,
             Step::Day | Step::Closing | Step::Result | Step::Objections | Step::End => step < self.next.step,
         };
@@ -274,7 +274,8 @@ impl Steps<'_> {
     fn opened(&self) -> Vec<&SittingRow> {
         let has_opened = |row: &&SittingRow| takes_place(row) && row.opens <= self.cx.now();
         let all = self.exam.sittings.iter().filter(has_opened);
-        all.filter(|_| self.exam.step >= ExamStep::Running).collect()
+        all.filter(|row| row.is_closed || self.exam.step >= ExamStep::Running)
+            .collect()
     }
 
     fn is_coming(&self, row: &SittingRow) -> bool {

@@ -193,7 +193,7 @@ impl Card {
             Status::Refused => ("act", t("settle.needs_you")),
             Status::Settled => ("ok", t("settle.settled")),
             Status::LeftOut => ("ok", t("settle.left_out")),
-            _ => ("look", t("settle.look_at_it")),
+            Status::Warned => ("look", t("settle.look_at_it")),
         }
     }
 
@@ -263,7 +263,7 @@ fn read_as(line: &SourceLine) -> Text {
         Role::Explanation => t("settle.explanation"),
         Role::KeyList => t("settle.key_list"),
         Role::LeftOut => t("settle.left_out"),
-        _ => t("settle.unclear"),
+        Role::Unclear => t("settle.unclear"),
     }
 }
 
@@ -287,7 +287,6 @@ fn words(decision: &Decision) -> String {
         }
         Decision::Answer(answer) => t("settle.key_is").with("key", answer),
         Decision::Essay(marks) => t("settle.essay_of_count").count(marks),
-        other => return other.to_string(),
     };
     text.into()
 }

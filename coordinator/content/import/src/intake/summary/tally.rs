@@ -11,7 +11,6 @@ use crate::{
 
 /// How many questions of a file are in its paper, and how many are not.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Tally {
     /// The number of questions in all parts.
     pub taken: usize,

@@ -107,7 +107,6 @@ static KIND: Kind = Kind {
 
 /// One row of a list. A text field is empty if the list does not provide it.
 #[derive(Debug, Clone, Default)]
-#[non_exhaustive]
 pub struct Person {
     /// The line in the file, or the row in its sheet.
     pub line: u64,

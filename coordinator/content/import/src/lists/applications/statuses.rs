@@ -32,7 +32,6 @@ const EMPTY: &str = "none";
 
 /// The values that a skipped column has in the accepted rows.
 #[derive(Debug, Default)]
-#[non_exhaustive]
 pub struct Status {
     /// The first few adverse values such as `Failed`, each with its lines.
     pub adverse: BTreeMap<String, Vec<u64>>,

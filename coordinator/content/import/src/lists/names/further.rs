@@ -33,7 +33,6 @@ const SERIALS: [&str; 7] = ["", "s", "sr", "sl", "serial", "अ", "अनु"];
 
 /// What one line of a class list has beside the registration and the batch.
 #[derive(Debug, Clone, Default)]
-#[non_exhaustive]
 pub struct Further {
     /// The header of the ID column and this line's cell, if the list has such a column. It may be the roll number too.
     pub id: Option<(String, String)>,

@@ -1,6 +1,7 @@
 use ops_api::{AlarmPlace, Wan};
 
 use super::*;
+use crate::exam_day::status::{alarms::silent_nodes, problems::of_district, venues};
 
 const NOW: Instant = Instant(3_600_000);
 
@@ -83,6 +84,7 @@ fn candidates_without_any_node_are_named_a_day_ahead() {
             opens,
             closes: opens.plus_ms(MS_PER_MINUTE),
             ends: opens.plus_ms(MS_PER_MINUTE),
+            is_closed: false,
         });
         attendance.without_nodes(&site, NOW).map(|alarm| alarm.kind)
     };
@@ -90,4 +92,92 @@ fn candidates_without_any_node_are_named_a_day_ahead() {
     assert_eq!(raised(0, &[], 3), None, "all sit at venues with nodes");
     assert_eq!(raised(4, &[(Wan::Never, None)], 3), None);
     assert_eq!((raised(4, &[], 25), raised(4, &[], -1)), (None, None));
+}
+
+/// Builds a site with a one-hour sitting for each of `open_minutes`, numbered from 1. Forty candidates sit in each.
+fn sitting_for(open_minutes: &[i64], nodes: &[(Wan, Option<f64>)]) -> (SiteStatus, Attendance) {
+    let (mut site, mut attendance) = (SiteStatus::sample(nodes), Attendance::default());
+    for (id, minutes) in (1..).map(SittingId).zip(open_minutes) {
+        let (opens, title) = (NOW.plus_ms(-minutes * MS_PER_MINUTE), format!("Shift {id}"));
+        let hall = Hall {
+            planned: id,
+            opens,
+            is_going_on: (10..120).contains(minutes),
+            counts: SittingCounts {
+                expected: 40,
+                open: 40,
+                ..SittingCounts::default()
+            },
+        };
+        attendance.halls.insert((id, site.site), hall);
+        attendance.names.insert(id, (title.clone(), title.clone()));
+        site.sittings.push(SiteSitting {
+            id,
+            original: id,
+            exam: None,
+            title,
+            paper: "1v1".parse().unwrap(),
+            opens,
+            closes: opens.plus_ms(60 * MS_PER_MINUTE),
+            ends: opens.plus_ms(60 * MS_PER_MINUTE),
+            is_closed: false,
+        });
+    }
+    (site, attendance)
+}
+
+#[test]
+fn in_an_exam_a_dead_node_of_a_pair_is_named_after_ten_seconds() {
+    let is_named = |open_minutes, silent_seconds| {
+        let nodes = [(Wan::Connected, Some(0.5)), (Wan::Cut, Some(silent_seconds))];
+        let (site, attendance) = sitting_for(&[open_minutes], &nodes);
+        !silent_nodes(&site, &attendance, NOW).is_empty()
+    };
+    for (when, open_minutes) in [
+        ("shortly before", -20),
+        ("at the start", 1),
+        ("in extra time", 70),
+    ] {
+        assert!(is_named(open_minutes, 10.0), "{when}");
+    }
+    assert!(!is_named(1, 3.0), "it may be moving to another coordinator");
+    assert!(
+        !is_named(-600, 60.0) && !is_named(600, 60.0),
+        "it may be restarting"
+    );
+}
+
+fn sittings_of(alarms: &[Alarm]) -> Vec<u32> {
+    let named = alarms.iter().filter_map(|alarm| alarm.place.sitting.as_ref());
+    named.map(|named| named.id).collect()
+}
+
+#[test]
+fn a_cut_district_has_one_problem_for_each_sitting() {
+    for open_minutes in [[2, 2], [12, 2], [12, 12], [12, -20]] {
+        let (site, attendance) = sitting_for(&open_minutes, &[(Wan::Cut, Some(20.0))]);
+        let mut alarms = attendance.alarms(std::slice::from_ref(&site), |_| None, NOW);
+        alarms.extend(of_district(&site, &attendance, &alarms, NOW));
+        assert_eq!(sittings_of(&alarms), [1, 2], "{open_minutes:?}");
+    }
+}
+
+#[test]
+fn a_cut_venue_is_listed_for_each_sitting_and_under_no_lesser_cause() {
+    let (mut site, attendance) = sitting_for(&[12, 12], &[(Wan::Cut, Some(20.0))]);
+    site.place.venue = Some("Modern College".into());
+    let nodes = Vec::new();
+    let mut alarms = vec![Alarm::new(AlarmKind::Unreplicated { nodes }, site.place.clone())];
+    for _ in 0..2 {
+        alarms.extend(attendance.alarms(std::slice::from_ref(&site), |_| None, NOW));
+    }
+    let groups = venues::group(alarms);
+    assert_eq!((sittings_of(&groups), groups.len()), (vec![1, 2], 2));
+}
+
+#[test]
+fn a_sitting_that_was_closed_early_needs_no_line() {
+    let (mut site, attendance) = sitting_for(&[2], &[(Wan::Cut, Some(20.0))]);
+    site.sittings[0].is_closed = true;
+    assert_eq!(of_district(&site, &attendance, &[], NOW), []);
 }

@@ -107,7 +107,7 @@ impl Checker<'_> {
                 (
                     replaces_code,
                     OnExam::NewCode,
-                    "signs in again with the new access code only",
+                    "is signed out, and goes on with the new access code only",
                 ),
                 (
                     held.choices.electives != new.choices.electives,

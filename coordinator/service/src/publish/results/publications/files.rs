@@ -18,11 +18,7 @@ use state::results::Approved;
 
 use crate::{
     Caller, Handler, Service, ServiceError, lookup,
-    publish::results::{
-        handler::on_exam,
-        sheets::Sheets,
-        stored::{self, Brief},
-    },
+    publish::results::{handler::on_exam, sheets::Sheets, stored},
 };
 
 const LEAVES_PER_CHUNK: usize = 1_000;
@@ -37,7 +33,7 @@ impl Handler for ListPublications {
 }
 
 pub(super) fn shown(row: &Approved<state::results::Publication>) -> PublicationRow {
-    let brief: Brief = serde_json::from_str(&row.value.summary).unwrap_or_default();
+    let brief = stored::brief(&row.value);
     PublicationRow {
         number: row.value.number,
         stage: row.value.stage,

@@ -64,6 +64,7 @@ impl Handler for Publish {
             return Err(state::Rejection::OfficerNeeded.into());
         }
         service.centre.is_up_to_date(APPLIED_WITHIN).await;
+        let fingerprint = service.centre.read(|state| state.result_fingerprint(exam));
         let asked = on_exam(&service, &self.exam, move |service, exam| {
             ask(service, exam, stage, note)
         })
@@ -75,7 +76,7 @@ impl Handler for Publish {
         let new = match asked {
             Asked::Waiting(new) => new,
             Asked::New(publication, root) => {
-                stored::write((&service, &caller), exam, (*publication, root)).await?
+                stored::write((&service, &caller), exam, (*publication, root), Some(fingerprint)).await?
             }
         };
         let number = new.number;

@@ -39,7 +39,7 @@ impl Handler for TakeBackPublication {
             for (paper, wrapped) in keys {
                 stored::propose(&service, &caller, ResultCommand::TakeBackKey(paper, wrapped)).await?;
             }
-            let new = stored::write((&service, &caller), exam, (publication, root)).await?;
+            let new = stored::write((&service, &caller), exam, (publication, root), None).await?;
             stored::propose(&service, &caller, ResultCommand::TakeBack(exam, new)).await?;
         }
         let row = |state: &state::State| {

@@ -6,6 +6,7 @@ use protocol::{
 };
 
 use super::*;
+use crate::tests::api::insiders::board::{RIGHT, WRONG};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_test_has_its_own_code_which_its_examiner_can_replace() {
@@ -64,9 +65,14 @@ async fn the_board_plans_over_a_test_and_its_examiner_is_told() {
     assert_eq!(is_blocked().await, false);
     assert!(board.read(|state| !state.sittings().any(|one| state.delays_upkeep(one))));
 
-    board.enrol(&[1]).await;
+    board.enrol(&[101]).await;
     board.plan("asha", "1v1", "real", 1..61).await.unwrap();
     let is_planned = |state: &state::State| state.sittings().any(|one| one.id.0 > test.sitting).then_some(());
     board.cluster.until(is_planned).await;
+    assert_eq!(is_blocked().await, false, "nobody sits it in her district");
+    board.enrol(&[1]).await;
     assert_eq!(is_blocked().await, true);
+    board.answer(&test, &[RIGHT, WRONG]).await;
+    board.close_test(&test).await;
+    assert_eq!(is_blocked().await, false, "it is finished");
 }

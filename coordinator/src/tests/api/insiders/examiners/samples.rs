@@ -58,7 +58,7 @@ fn stage(operation: &str) -> Stage {
         "AddLatecomers" | "ChangeSitting" | "CorrectRegistration" | "CountBank" | "DrawPapers" | "ExportPaper"
         | "FindTest" | "GetCaller" | "GetExam" | "GetInstallation" | "GetLan" | "HideExam" | "ImportPaper"
         | "ListBanks" | "ListDistricts" | "ListExams" | "ListPapers" | "ListSittings" | "ListSlips" | "ListTests"
-        | "PreviewChange" | "PreviewDraw" | "RegisterAgain" | "RegisterNames" | "RenewSlip"
+        | "PreviewChange" | "PreviewDraw" | "RegisterAgain" | "RegisterNames" | "RenewSlip" | "RenewSlips"
         | "ReplacePaper" | "SetColleagues" | "SetTestOptions" | "StartNow" => Stage::Planned,
         "GetBank" | "ListDraws" | "ReadBank" | "SaveBank" | "TracePaper" => Stage::Drawn,
         "EndEarly" | "GetTestAttendance" | "MakeTestSheets" | "ReplaceTestCode" => Stage::Open,

@@ -218,6 +218,29 @@ async fn only_what_is_scheduled_leaves_the_centre_with_its_times_answers_and_not
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_engineers_portal_is_linked_only_once_two_officers_have_approved_it() {
+    let board = Board::with_paper(PAPER).await;
+    let (stick, other) = (Stick::new(&board).await, "https://other.example.org");
+    let invited = json!({ "url": other, "is_offline": true, "takes_objections": true });
+    board.post("engineer", "portals", invited).await.unwrap();
+    let approve = async |who, url| {
+        let body = json!({ "urls": [url] });
+        board.post(who, "portal-links/approve", body).await
+    };
+    let held = async || board::Board::read(&stick.file("board").await).unwrap();
+    refused(approve("asha", "https://typo.example.org").await, "no link to");
+    for alone in ["engineer", "ops"] {
+        assert!(approve(alone, other).await.is_err(), "{alone}");
+    }
+    for officer in ["asha", "bala"] {
+        assert!(held().await.hides_objections_url);
+        approve(officer, other).await.unwrap();
+    }
+    assert!(!held().await.hides_objections_url);
+    board.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn no_later_list_gives_the_number_of_a_closed_exam_to_somebody_else() {
     let board = Board::with_paper(PAPER).await;
     let list = async |exam: &str, (name, born): (&str, &str), code: &str| {
@@ -240,18 +263,31 @@ async fn no_later_list_gives_the_number_of_a_closed_exam_to_somebody_else() {
     let stick = Stick::new(&board).await;
     let file = stick.publication(1).await;
 
-    refused(
-        list("next", ("Sunil Patil", ""), CODES[1]).await,
-        "in a closed exam",
-    );
-    list("next", ("PATIL ASHA", ""), CODES[0]).await.unwrap();
-    refused(
-        list("next", ("Sunil Patil", "1991-05-02"), CODES[1]).await,
-        "in a closed exam",
-    );
+    let strangers = [
+        ("Sunil Patil", ""),
+        ("Ganesh Pawar", "1980-01-31"),
+        ("Asha Patil", "1999-09-09"),
+    ];
+    // The second round would change a registration that has no date of birth.
+    for _ in 0..2 {
+        for stranger in strangers {
+            let why = "is that of Asha Patil, born 1980-01-31";
+            refused(list("next", stranger, CODES[1]).await, why);
+        }
+        list("next", ("Asha Patil", ""), CODES[0]).await.unwrap();
+    }
+    let rename = async |name: &str, born: &str| {
+        let patch = json!({ "name": name, "date_of_birth": born });
+        let path = "candidates/1/registrations";
+        board
+            .post("asha", path, json!({ "exam": "next", "patch": patch }))
+            .await
+    };
+    refused(rename("Sunil Patil", "1991-05-02").await, "in a closed exam");
     assert!(stick.sign_in(&file, CODES[1]).await.is_none());
 
-    // She has married.
+    // She has married, which an officer enters by hand. Lists may then have either name.
+    rename("Asha Kale", "1980-01-31").await.unwrap();
     list("next", ("Asha Kale", "1980-01-31"), CODES[1]).await.unwrap();
     assert!(
         stick
@@ -261,7 +297,7 @@ async fn no_later_list_gives_the_number_of_a_closed_exam_to_somebody_else() {
             .name
             .contains("Asha Patil")
     );
-    list("next", ("Asha Patil", "1980-01-31"), CODES[0])
+    list("next", ("PATIL ASHA", "1980-01-31"), CODES[0])
         .await
         .unwrap();
     assert!(stick.sign_in(&file, CODES[0]).await.is_some());

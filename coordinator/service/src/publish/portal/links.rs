@@ -1,0 +1,33 @@
+//! The addresses to which the portals send candidates, and their approval by two officers.
+
+use ops_api::publish::portal::{ApprovePortalLinks, ListPortalLinks, PortalLink};
+use state::{Act, State, SubjectCommand, portal::PortalCommand};
+
+use crate::{Caller, Handler, Service, ServiceError, access::approvals};
+
+impl Handler for ListPortalLinks {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        let links = service.centre.read(State::links).into_iter();
+        Ok(links
+            .map(|one| PortalLink {
+                url: one.url,
+                district: one.district,
+                is_approved: one.is_approved,
+            })
+            .collect())
+    }
+}
+
+impl Handler for ApprovePortalLinks {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let (links, urls) = (service.centre.read(State::links), self.body.urls);
+        if let Some(unknown) = urls.iter().find(|url| links.iter().all(|one| one.url != **url)) {
+            return Err(ServiceError::not_found(format!(
+                "the portals have no link to {}; write an address as the list of links has it",
+                unknown.escape_debug()
+            )));
+        }
+        let command = PortalCommand::ApproveLinks(urls.into_iter().collect());
+        approvals::decide(&service, &caller, Act::Subject(SubjectCommand::Portal(command))).await
+    }
+}

@@ -1,0 +1,129 @@
+//! Whose a test's people are. A candidate number has one owner, because its access code opens all its tests.
+//!
+//! A number can still be in another owner's test: version 0.8.0 copied numbers, and officers give tests away. Such a test
+//! can be held and marked, but gives no power over the number's code.
+
+use std::collections::BTreeSet;
+
+use protocol::{exam::ExamId, ids::CandidateId, time::Instant};
+
+use super::{ExaminerId, Test};
+use crate::{
+    model::{
+        act::{AccessChange, Act},
+        effects::Changes,
+    },
+    state::State,
+};
+
+/// The cluster's feature level from which only a number's owner enrols it or replaces its code.
+pub(super) const OWNED_NUMBERS_LEVEL: u16 = 13;
+
+impl State {
+    fn owner_of_number(&self, id: CandidateId) -> Option<ExaminerId> {
+        Some(self.test(self.test_of_number(id)?)?.owner)
+    }
+
+    /// Whether a candidate number belongs to the tests of another owner than `owner`.
+    pub fn is_foreign_number(&self, owner: ExaminerId, id: CandidateId) -> bool {
+        self.owner_of_number(id).is_some_and(|other| other != owner)
+    }
+
+    /// Like [`Self::is_foreign_number`], but always false below the level at which numbers have an owner.
+    pub(crate) fn bars_number(&self, owner: ExaminerId, id: CandidateId) -> bool {
+        self.level() >= OWNED_NUMBERS_LEVEL && self.is_foreign_number(owner, id)
+    }
+
+    /// Whether an examiner may read and replace a person's access code: she runs one of their tests that belongs to the
+    /// owner of their number.
+    pub fn issues_slip(&self, examiner: ExaminerId, id: CandidateId) -> bool {
+        self.test_of_number(id).is_some_and(|home| {
+            let side = self.side_of_exam(home);
+            let mut all = std::iter::once(&home).chain(self.exams_of(id));
+            all.any(|exam| self.side_of_exam(*exam) == side && self.runs_test(examiner, *exam))
+        })
+    }
+
+    /// Returns the people of a test who have a slip, without those whose numbers are another owner's.
+    pub fn own_slips(&self, exam: ExamId) -> impl Iterator<Item = CandidateId> {
+        let owner = self.test(exam).map(|test| test.owner);
+        self.registered_after(exam, CandidateId(0)).filter(move |id| {
+            owner.is_some_and(|owner| !self.is_foreign_number(owner, *id)) && self.first_slip(*id).is_some()
+        })
+    }
+
+    /// Whether somebody who does not run a test could have printed a slip of it that still works.
+    pub fn has_exposed_slips(&self, exam: ExamId) -> bool {
+        self.subjects.examiners.exposed.get(&exam).is_some_and(|since| {
+            self.own_slips(exam)
+                .any(|id| self.slip_renewed(id).is_none_or(|renewed| renewed < *since))
+        })
+    }
+
+    pub(crate) fn expose_slips(&mut self, exam: ExamId, at: Instant, changes: &mut Changes) {
+        if self.level() >= OWNED_NUMBERS_LEVEL {
+            self.subjects.examiners.exposed.put(changes, exam, at);
+        }
+    }
+
+    /// Returns the tests that lose a colleague if `act` is carried out, because it removes her account.
+    pub(crate) fn tests_left_by(&self, act: &Act) -> Vec<ExamId> {
+        let Act::Access(AccessChange::RemoveAccount(name)) = act else {
+            return Vec::new();
+        };
+        let leaving = self.account(name).ok().map(|account| ExaminerId(account.number));
+        let is_left = |test: &Test| leaving.is_some_and(|id| test.colleagues.contains(&id));
+        let left = self.tests().filter(|(_, test)| is_left(test));
+        left.map(|(exam, _)| exam).collect()
+    }
+
+    /// Settles whose the people of a test are, before it goes to the owner `to`. They go with it, unless its present owner
+    /// has another test with them that is not closed, because she must still be able to replace their codes for that one.
+    pub(super) fn hand_over_people(
+        &mut self,
+        exam: ExamId,
+        to: ExaminerId,
+        at: Instant,
+        changes: &mut Changes,
+    ) {
+        let owner = self.test(exam).map(|test| test.owner);
+        if self.level() < OWNED_NUMBERS_LEVEL || owner == Some(to) {
+            return;
+        }
+        let people = self.registered_after(exam, CandidateId(0));
+        let hers: Vec<_> = people.filter(|id| self.owner_of_number(*id) == owner).collect();
+        let mut keeping = BTreeSet::new();
+        for id in hers {
+            let stays_in = self.exams_of(id).iter().copied().find(|other| {
+                *other != exam
+                    && self.side_of_exam(*other) == self.side_of_exam(exam)
+                    && self.editions(*other).next().is_none()
+            });
+            keeping.extend(stays_in);
+            self.move_number(id, stays_in.unwrap_or(exam), changes);
+        }
+        for test in keeping {
+            self.expose_slips(test, at, changes);
+        }
+    }
+
+    /// Makes a reserved number belong to `exam`, by splitting its range.
+    fn move_number(&mut self, id: CandidateId, exam: ExamId, changes: &mut Changes) {
+        let numbers = &mut self.subjects.examiners.numbers;
+        let range = numbers
+            .range(..=id)
+            .next_back()
+            .map(|(first, row)| (*first, *row));
+        let Some((first, (count, home))) = range.filter(|(_, (_, home))| *home != exam) else {
+            return;
+        };
+        let before = id.0 - first.0;
+        if before > 0 {
+            numbers.put(changes, first, (before, home));
+        }
+        numbers.put(changes, id, (1, exam));
+        if before + 1 < count {
+            numbers.put(changes, CandidateId(id.0 + 1), (count - before - 1, home));
+        }
+    }
+}

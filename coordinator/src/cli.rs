@@ -13,6 +13,7 @@ mod moved;
 mod place;
 mod recover;
 mod renew;
+mod reset_officer;
 mod restore;
 mod run;
 mod setup;
@@ -80,6 +81,10 @@ enum Command {
     Recover(recover::Recover),
     /// Gives a stopped machine new certificates, if it did not renew them itself
     Renew(Run),
+    /// Resets an officer's account after two days, if fewer than two officers can sign in
+    ///
+    /// The first call announces it to the officers, and each of them can cancel it. Two days later, the same call prints the invitation.
+    ResetOfficer(reset_officer::Flags),
     /// The configuration
     #[command(subcommand)]
     Config(ConfigCommand),
@@ -186,6 +191,7 @@ fn dispatch(command: Command, page: PageFiles) -> Result<()> {
         Command::Run(run) => runtime()?.block_on(run::run(&run, page)),
         Command::Moved(moved) => moved::run(&moved),
         Command::Renew(run) => renew::run(&run),
+        Command::ResetOfficer(flags) => reset_officer::run(&flags),
         Command::Recover(recover) => recover::run(&recover),
         Command::Config(ConfigCommand::Show(run)) => configuration::show(&run),
         Command::Config(ConfigCommand::Set(set)) => configuration::set(&set),

@@ -9,3 +9,4 @@ pub(crate) mod approvals;
 pub(crate) mod audit;
 pub(crate) mod authentication;
 pub(crate) mod gate;
+pub(crate) mod officer_resets;

@@ -81,8 +81,8 @@ pub use storage::{
 pub use subjects::{
     access, banks, cases, class_lists, closings, countersigned, debarments, deliveries, departures,
     differences, exam, examiners, hall_codes, held_marks, histories, incidents, irregularities, joint_draws,
-    keys, lan, languages, locks, occupancy, one_pc, places, plans, portal, results, retirement, rulings,
-    shares, shifts, shown_marks, sites, slips, test_banks, venues, zone,
+    keys, lan, languages, locks, occupancy, officer_resets, one_pc, places, plans, portal, results,
+    retirement, rulings, shares, shifts, shown_marks, sites, slips, test_banks, venues, zone,
 };
 pub use tables::{
     cohorts::{Cohort, Group},
@@ -172,6 +172,8 @@ pub enum SubjectCommand {
     HeldMarks(held_marks::HeldMarksCommand) = 32,
     /// Corrects a question for all tests of one owner.
     Rulings(rulings::RulingCommand) = 33,
+    /// Resets an officer's account from a coordinator's machine, after a delay in which officers can cancel that.
+    OfficerResets(officer_resets::OfficerResetCommand) = 34,
 }
 
 impl SubjectCommand {
@@ -211,6 +213,7 @@ impl SubjectCommand {
             Self::Zone(command) => command,
             Self::HeldMarks(command) => command,
             Self::Rulings(command) => command,
+            Self::OfficerResets(command) => command,
         }
     }
 }
@@ -250,6 +253,7 @@ storage::any_table::tables! {
         zones: zone::Zones = zone::Zones::new(),
         held_marks: held_marks::HeldMarks = held_marks::HeldMarks::new(),
         rulings: rulings::Rulings = rulings::Rulings::new(),
+        officer_resets: officer_resets::OfficerResets = officer_resets::OfficerResets::new(),
     }
 }
 
@@ -310,6 +314,7 @@ const GOLDEN: &[fn() -> tests::Golden] = &[
     zone::golden,
     held_marks::golden,
     rulings::golden,
+    officer_resets::golden,
 ];
 
 #[cfg(test)]

@@ -25,6 +25,7 @@ pub mod lan;
 pub mod languages;
 pub mod locks;
 pub mod occupancy;
+pub mod officer_resets;
 pub mod one_pc;
 pub mod places;
 pub mod plans;

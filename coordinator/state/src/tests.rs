@@ -37,6 +37,7 @@ mod left;
 mod lost;
 mod many_tests;
 mod marks;
+mod officer_resets;
 mod one_pc;
 mod paging;
 mod publications;

@@ -48,6 +48,15 @@ operations! {
     Post "/api/v1/accounts/{account}/reset", Officers,
     ResetAccount { account: String } => Decided;
 
+    /// Resets an officer's account without approvals. The first call announces that to the officers, and a call two days
+    /// later returns the invitation. `pariksha-coordinator reset-officer` uses it.
+    Post "/api/v1/own/officer-reset", Host,
+    ResetOfficer {} with LostOfficer => OfficerReset;
+
+    /// Cancels a reset that was announced from a machine of the main server. One officer is enough.
+    Post "/api/v1/accounts/{account}/cancel-reset", Officers,
+    CancelReset { account: String } => ();
+
     /// Removes an account permanently.
     Post "/api/v1/accounts/{account}/remove", Officers,
     RemoveAccount { account: String } => Decided;
@@ -206,6 +215,9 @@ pub struct AccountRow {
     pub active: bool,
     /// Whether it was removed permanently.
     pub removed: bool,
+    /// From when a machine of the main server can reset the account. Absent unless that was announced.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reset_due: Option<i64>,
 }
 
 /// The identity as which the centre has authenticated the caller.
@@ -231,6 +243,25 @@ pub struct InvitationPart {
     pub other_part: Option<String>,
     /// When the invitation expires. After that, the account must be reset.
     pub expires: i64,
+}
+
+/// The officer whose account is to be reset from a machine of the main server.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub struct LostOfficer {
+    /// The name of the account.
+    pub account: String,
+}
+
+/// The progress of a reset from a machine of the main server.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct OfficerReset {
+    /// The time that is left until the account can be reset. Zero once it is reset.
+    pub waits_ms: u64,
+    /// The whole invitation. Null until the account is reset.
+    pub invitation: Option<Secret>,
 }
 
 /// A named token to be added.

@@ -157,6 +157,19 @@ pub enum AlarmKind {
         /// The number of the publication that corrects the result.
         publication: u32,
     },
+    /// Officers have not approved some addresses of portals or exam servers, so no link, admit card or receipt names them.
+    LinksNotApproved {
+        /// The number of such addresses.
+        count: u64,
+    },
+    /// Somebody at a coordinator's machine has announced that they will reset an officer's account. Any officer can
+    /// cancel that.
+    OfficerReset {
+        /// The name of the account.
+        account: String,
+        /// From when the account can be reset.
+        due: i64,
+    },
     /// A machine is registered at a wildcard address, which nobody can dial.
     WildcardAddress {
         /// The address, such as `0.0.0.0:7400`.
@@ -441,6 +454,8 @@ impl AlarmKind {
             | Self::PortalTrouble { .. }
             | Self::ResultOutdated { .. }
             | Self::CorrectionNotScheduled { .. }
+            | Self::LinksNotApproved { .. }
+            | Self::OfficerReset { .. }
             | Self::WildcardAddress { .. }
             | Self::OpenFiles { .. }
             | Self::DataRecovered { .. }

@@ -7,8 +7,9 @@ use ops_api::{
     Decided, Operation,
     access::{
         accounts::{
-            AccountRow, AddAccount, AddToken, EditAccount, GetInvitation, InvitationPart, ListAccounts,
-            ListTokens, NewToken, Profile, ProfileEdit, RemoveAccount, RemoveToken, ResetAccount,
+            AccountRow, AddAccount, AddToken, CancelReset, EditAccount, GetInvitation, InvitationPart,
+            ListAccounts, ListTokens, NewToken, Profile, ProfileEdit, RemoveAccount, RemoveToken,
+            ResetAccount,
         },
         token_secret::token_hash,
     },
@@ -100,6 +101,11 @@ pub(crate) enum AccountCommand {
         /// Only check that it is possible, and say what it would do
         #[arg(long)]
         dry_run: bool,
+    },
+    /// Cancels a reset that was announced at a machine of the main server; takes one officer
+    CancelReset {
+        /// Their name, as `account list` shows it
+        name: String,
     },
     /// Removes an account, and ends its sessions; takes two officers
     ///
@@ -207,6 +213,10 @@ pub(crate) async fn run(
             output.show(&client.call(EditAccount { account: name, body }).await?, summary)
         }
         AccountCommand::Reset { name, dry_run } => reset(name, dry_run, client, output).await,
+        AccountCommand::CancelReset { name } => {
+            let done = client.call(CancelReset { account: name }).await?;
+            output.show(&done, |()| "The reset is cancelled.".to_owned())
+        }
         AccountCommand::Remove { name, dry_run } => {
             let dry_run =
                 dry_run.then_some("The account would be gone for good, and its sessions would end.");
@@ -327,9 +337,11 @@ fn list(rows: &[AccountRow]) -> String {
                      since,
                      active,
                      removed,
+                     reset_due,
                  }: &AccountRow| {
         let state = match (removed, active) {
             (true, _) => "removed",
+            _ if reset_due.is_some() => "reset announced",
             (false, true) => "active",
             (false, false) => "not activated",
         };

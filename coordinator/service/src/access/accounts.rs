@@ -49,6 +49,7 @@ impl Handler for ListAccounts {
                 since: one.since.0,
                 active: one.credentials.is_some() && !one.is_removed,
                 removed: one.is_removed,
+                reset_due: state.reset_due(one).map(|due| due.0),
             };
             state.accounts().map(row).collect()
         }))
@@ -157,6 +158,7 @@ impl Handler for ListTokens {
                     since: one.since.0,
                     active: true,
                     removed: false,
+                    reset_due: None,
                 })
                 .collect()
         });

@@ -19,6 +19,7 @@ mod lock;
 mod lost_changes;
 mod mediums;
 mod objections;
+mod officer_resets;
 mod one_pc;
 mod orders;
 mod people;

@@ -83,6 +83,7 @@ async fn every_operation_refuses_callers_without_its_permission() {
         [
             "/api/v1/own/standing",
             "/api/v1/own/backup",
+            "/api/v1/own/officer-reset",
             "/api/v1/own/backup/folder"
         ]
     );

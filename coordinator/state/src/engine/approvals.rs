@@ -5,12 +5,14 @@
 //! The first approval creates a request with an id, which a second officer approves or rejects without entering the act
 //! again.
 
+use std::collections::BTreeSet;
+
 use protocol::time::Instant;
 
 use crate::{
     SubjectCommand,
     model::{
-        act::{AccessChange, Act, Decision},
+        act::{AccessChange, Act, Change, Decision},
         bounds::{APPROVALS_MAX, REASON_BYTES_MAX, room, text},
         effects::{Changes, Outcome},
         rejection::Rejection,
@@ -19,6 +21,9 @@ use crate::{
     state::State,
     tables::registry::ApprovalRow,
 };
+
+/// The level from which each approval of a move checks for clashes.
+const CHECKED_MOVES_LEVEL: u16 = 13;
 
 /// An approval that has passed its checks.
 pub(super) enum Approval<'a> {
@@ -94,6 +99,7 @@ impl State {
         at: Instant,
     ) -> Result<Approval<'a>, Rejection> {
         self.check_act(act, at)?;
+        self.check_moved_seats(act, at)?;
         if !self.takes_two(act) {
             return Ok(Approval::Alone);
         }
@@ -122,6 +128,20 @@ impl State {
                 Ok(Approval::First(name))
             }
         }
+    }
+
+    /// Refuses to move a sitting onto seats or candidates that others need then, which may have been given since the
+    /// request. It reads all the sitting's registrations, so [`Self::pending_requests`] does not call it.
+    fn check_moved_seats(&self, act: &Act, at: Instant) -> Result<(), Rejection> {
+        let (asked, venues) = match act {
+            Act::ChangeSitting(asked) => (asked, const { &BTreeSet::new() }),
+            Act::ChangeVenues(asked, venues) => (asked, venues),
+            _ => return Ok(()),
+        };
+        if self.level() >= CHECKED_MOVES_LEVEL && matches!(asked.change, Change::Move(_)) {
+            self.plan_change(asked, venues, at)?;
+        }
+        Ok(())
     }
 
     /// Returns the requests that a second officer could approve at time `at`: they have not lapsed, and their act is
@@ -204,7 +224,7 @@ impl State {
         }
     }
 
-    fn carry_out(
+    pub(crate) fn carry_out(
         &mut self,
         act: &Act,
         approvers: &[&str],
@@ -223,6 +243,7 @@ impl State {
             self.expose_slips(test, at, changes);
         }
         self.update_shares_after(act, changes);
+        self.drop_settled_resets(act, changes);
         Ok(())
     }
 }

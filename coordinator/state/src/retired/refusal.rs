@@ -187,6 +187,7 @@ impl State {
             | SubjectCommand::ClassLists(_)
             | SubjectCommand::Zone(_)
             | SubjectCommand::HeldMarks(_)
+            | SubjectCommand::OfficerResets(_)
             | SubjectCommand::Rulings(_) => Ok(()),
         }
     }

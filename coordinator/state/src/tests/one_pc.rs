@@ -32,14 +32,14 @@ fn first_account(name: &str) -> Command {
     own(OnePcCommand::MakeFirstAccount(officer(name), password()))
 }
 
-fn access(change: AccessChange, by: Option<&str>) -> Command {
+pub(super) fn access(change: AccessChange, by: Option<&str>) -> Command {
     Command::Decide {
         act: Act::Access(change),
         officer: by.map(str::to_owned),
     }
 }
 
-fn invite(name: &str) -> Command {
+pub(super) fn invite(name: &str) -> Command {
     access(AccessChange::AddAccount(officer(name)), None)
 }
 
@@ -47,7 +47,7 @@ fn remove(name: &str) -> Command {
     access(AccessChange::RemoveAccount(name.into()), None)
 }
 
-fn activate(world: &mut World, name: &str) {
+pub(super) fn activate(world: &mut World, name: &str) {
     world.apply(Command::SetCredentials {
         name: name.into(),
         generation: world.state.account(name).unwrap().generation,
@@ -55,7 +55,7 @@ fn activate(world: &mut World, name: &str) {
     });
 }
 
-fn at_level(level: u16) -> World {
+pub(super) fn at_level(level: u16) -> World {
     let mut world = World::empty();
     world.apply(init("College"));
     world.apply(Command::FinishUpgrade { level });

@@ -4,8 +4,9 @@ use ops_api::{
     DistrictRow,
     access::{
         accounts::{
-            AccountRow, AddAccount, AddToken, EditAccount, GetInvitation, InvitationPart, ListAccounts,
-            ListTokens, NewToken, Profile, ProfileEdit, RemoveAccount, RemoveToken, ResetAccount,
+            AccountRow, AddAccount, AddToken, CancelReset, EditAccount, GetInvitation, InvitationPart,
+            ListAccounts, ListTokens, NewToken, Profile, ProfileEdit, RemoveAccount, RemoveToken,
+            ResetAccount,
         },
         audit::{ExportAudit, ListAudit},
         token_secret,
@@ -37,6 +38,7 @@ struct List<'a> {
 struct Account<'a> {
     cx: &'a Context,
     is_active: bool,
+    reset_due: Option<i64>,
     profile: Profile,
     districts: Vec<DistrictRow>,
 }
@@ -149,6 +151,7 @@ pub(crate) async fn account(cx: Context) -> PageResult {
         &Account {
             cx: &cx,
             is_active: row.active,
+            reset_due: row.reset_due,
             profile: row.profile,
             districts: cx.call(ListDistricts {}).await?,
         },
@@ -182,6 +185,10 @@ pub(crate) async fn change(cx: Context) -> PageResult {
             .await?
         }
         "reset" => cx.call(ResetAccount { account }).await?,
+        "cancel-reset" => {
+            cx.call(CancelReset { account }).await?;
+            return Ok(Reply::done("/today", t("people.reset_is_cancelled")));
+        }
         "remove" => cx.call(RemoveAccount { account }).await?,
         other => return Err(unreadable(other)),
     };

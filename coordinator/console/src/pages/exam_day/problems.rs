@@ -38,7 +38,7 @@ pub(crate) fn all<'a>(cx: &Context, overview: &'a Overview) -> Vec<ProblemView<'
             _ if alarm.severity == Severity::Critical => "act",
             _ => "look",
         };
-        let step = result_step(&alarm.kind).or_else(|| step(problem, overview, district.unwrap_or_default()));
+        let step = board_step(&alarm.kind).or_else(|| step(problem, overview, district.unwrap_or_default()));
         let is_own_backup = matches!(alarm.kind, Kind::BackupTrouble { .. }) && cx.installation().one_pc;
         let step = step.or_else(|| is_own_backup.then(|| ("/one-pc".into(), t("common.details"))));
         let step = venues_step(alarm).or(step.filter(|_| cx.may(Permission::Officers)));
@@ -162,12 +162,12 @@ fn words(problem: &Problem, overview: &Overview) -> (String, String) {
                 .with("advice", t("problems.needs_line_or_logs")),
         ),
         Kind::Venues { cause, venues } => return of_venues(*cause, venues, alarm.since, now),
-        other => return of_result(other).unwrap_or_else(|| quoted(alarm, overview)),
+        other => return of_board(other).unwrap_or_else(|| quoted(alarm, overview)),
     };
     (title.into(), advice.into())
 }
 
-fn of_result(kind: &Kind) -> Option<(String, String)> {
+fn of_board(kind: &Kind) -> Option<(String, String)> {
     let (title, advice) = match kind {
         Kind::ResultOutdated { exam, .. } => (
             t("problems.result_of_exam_has_changed").with("exam", exam),
@@ -176,6 +176,14 @@ fn of_result(kind: &Kind) -> Option<(String, String)> {
         Kind::CorrectionNotScheduled { exam, .. } => (
             t("problems.correction_is_not_on_portal").with("exam", exam),
             t("portal.correction_is_not_seen"),
+        ),
+        Kind::OfficerReset { account, due } => (
+            t("problems.reset_is_announced").with("name", account),
+            t("people.machine_can_reset").with("time", due.moment()),
+        ),
+        Kind::LinksNotApproved { count } => (
+            t("problems.count_links_wait").count(count.grouped()),
+            t("problems.nothing_names_these_addresses"),
         ),
         _ => return None,
     };
@@ -291,9 +299,14 @@ fn quoted(alarm: &Alarm, overview: &Overview) -> (String, String) {
     (title.into(), advice.sentence())
 }
 
-fn result_step(kind: &Kind) -> Option<(String, Text)> {
+fn board_step(kind: &Kind) -> Option<(String, Text)> {
     match kind {
         Kind::PortalTrouble { .. } => Some(("/portal".into(), t("common.details"))),
+        Kind::OfficerReset { account, .. } => Some((
+            format!("/people/accounts/{}", account.percent_encoded()),
+            t("problems.open_it"),
+        )),
+        Kind::LinksNotApproved { .. } => Some(("/portal#links".into(), t("common.details"))),
         Kind::ResultOutdated { exam, .. } => {
             Some((format!("/exams/{exam}/publications"), t("steps.publish")))
         }

@@ -14,6 +14,7 @@ use super::{
 };
 use crate::{
     Service,
+    access::officer_resets,
     machines::{
         districts::place::node_place,
         tls::{self, web},
@@ -37,6 +38,7 @@ pub const RECOMMENDED_COORDINATORS: usize = 3;
 /// Returns the alarms that do not depend on nodes' reports. `answered` lists the coordinators that have just responded.
 pub(super) fn of_centre(service: &Service, answered: &[CoordinatorId]) -> Vec<Alarm> {
     let mut alarms = service.centre.read(incidents::alarms);
+    alarms.extend(service.centre.read(officer_resets::alarms));
     alarms.extend(service.centre.read(near_limits));
     alarms.extend(service.centre.read(lost_sittings));
     alarms.extend(service.centre.read(lost_closings));

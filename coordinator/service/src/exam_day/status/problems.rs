@@ -166,6 +166,7 @@ fn id(alarm: &Alarm) -> String {
         .map(|named| format!(", sitting {}", named.id));
     let subject = match &alarm.kind {
         AlarmKind::PortalTrouble { url: name, .. }
+        | AlarmKind::OfficerReset { account: name, .. }
         | AlarmKind::CorrectionNotScheduled { exam: name, .. }
         | AlarmKind::ResultOutdated { exam: name, .. } => Some(format!(", {name:.60}")),
         _ => sitting,

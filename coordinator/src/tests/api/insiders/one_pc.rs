@@ -74,7 +74,7 @@ impl Board {
         self.keep_session(name, &signed_in);
     }
 
-    async fn console_page(&self, console: &str, path: &str) -> String {
+    pub(super) async fn console_page(&self, console: &str, path: &str) -> String {
         // The console changes to the LAN CA's certificate a moment after the founding. Other tests check that.
         let browser = reqwest::Client::builder()
             .no_proxy()

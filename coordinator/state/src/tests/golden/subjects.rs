@@ -97,6 +97,7 @@ fn subjects_write_their_golden_audit_entries_and_rows() {
             SubjectCommand::TestBanks(_) => Some(with_uploaded_banks()),
             SubjectCommand::ShownMarks(_) => Some(with_a_test()),
             SubjectCommand::Zone(_) => Some(with_two_officers()),
+            SubjectCommand::OfficerResets(_) => Some(with_announced_resets()),
             _ => None,
         };
         if matches!(golden.commands[0].1, SubjectCommand::HeldMarks(_)) {
@@ -176,6 +177,13 @@ fn with_two_officers() -> State {
     for (name, seed) in [("Asha", 1), ("Balu", 2)] {
         must_apply(&mut state, decide(samples::officer(name, seed), None));
     }
+    state
+}
+
+fn with_announced_resets() -> State {
+    let mut state = with_two_officers();
+    must_apply(&mut state, Command::FinishUpgrade { level: 13 });
+    crate::officer_resets::prepare_golden(&mut state);
     state
 }
 

@@ -1,0 +1,48 @@
+//! When an officer's account can be reset from a machine, and what ends the announcement.
+
+use super::{
+    one_pc::{access, activate, at_level, invite},
+    *,
+};
+use crate::{
+    AccessChange, LEVEL, SubjectCommand,
+    officer_resets::{DELAY_MS, OfficerResetCommand},
+};
+
+fn step(make: fn(String) -> OfficerResetCommand) -> Command {
+    Command::Subject(SubjectCommand::OfficerResets(make("Bala".into())))
+}
+
+/// Returns a board of two officers, and the time from which Bala can be reset.
+fn announced() -> (World, Instant) {
+    let mut world = at_level(LEVEL);
+    for name in ["Asha", "Bala"] {
+        world.apply(invite(name));
+        activate(&mut world, name);
+    }
+    world.apply(step(OfficerResetCommand::Announce));
+    let due = world.history.last().unwrap().at.plus_ms(DELAY_MS);
+    (world, due)
+}
+
+fn finishes(world: &mut World, at: Instant) -> bool {
+    let effects = world.try_apply_at(at, step(OfficerResetCommand::Finish));
+    effects.outcome.is_ok()
+}
+
+#[test]
+fn an_announcement_allows_one_reset_after_two_days() {
+    let (mut world, due) = announced();
+    let finished = [due.plus_ms(-1), due, due].map(|at| finishes(&mut world, at));
+    assert_eq!(finished, [false, true, false]);
+    assert!(world.state.account("Bala").unwrap().credentials.is_none());
+}
+
+#[test]
+fn a_reset_by_two_officers_ends_the_announcement() {
+    let (mut world, due) = announced();
+    for by in ["Asha", "Bala"] {
+        world.apply(access(AccessChange::ResetAccount("Bala".into()), Some(by)));
+    }
+    assert!(!finishes(&mut world, due));
+}

@@ -71,8 +71,8 @@ async function plan(exam, number) {
   return { paper, id };
 }
 
-async function hasAllAnswers() {
-  const { responses } = await board.ctl(`attempt list ${college.sitting}`);
+async function hasAllAnswers(flags = "") {
+  const { responses } = await board.ctl(`attempt list ${college.sitting} ${flags}`);
   assert.deepEqual(responses.map(({ item, response }) => ({ item, response })), college.student.answers);
 }
 
@@ -155,6 +155,7 @@ export async function onePcGetsASecondOfficer() {
     return board.ctl(`--token-file token paper release ${paper}`);
   };
   assert.deepEqual([(await release(meera)).done, (await release(ravi)).done], [false, true]);
+  college.session = meera;
 }
 
 export async function onePcIsLost() {
@@ -168,7 +169,8 @@ export async function onePcIsLost() {
   pc.write("cluster.key", key);
   await pc.follow("sudo apt install ./pariksha_");
   assert.match(await pc.follow("sudo pariksha setup --restore"), /Modern College runs/u);
-  await hasAllAnswers();
+  pc.write("token", college.session);
+  await hasAllAnswers("--token-file token");
   await opensWithoutWarning(pc);
   await college.second.do(`sudo pariksha-node config set link.coordinators ${pc.address}:7400`);
   await college.second.follow("sudo systemctl restart pariksha-node");

@@ -52,6 +52,9 @@ pub struct Cluster {
 /// How long a test waits for a condition. It only ends a hang: no machine is too slow for it.
 pub const PATIENCE: Duration = Duration::from_mins(2);
 
+/// The file of the named token that tests add together with two officers, because the operators' token is then only an engineer's.
+pub const SCRIPT_TOKEN: &str = "script.token";
+
 /// The centre evicts exams from four hours before their end on: nothing that it says may depend on it.
 pub const EVICT_EARLY: [(&str, &str); 1] = [("PARIKSHA_COORDINATOR_RAFT__REST_AFTER_MS", "-14400000")];
 
@@ -320,9 +323,12 @@ impl Cluster {
         command
     }
 
-    /// Runs `parikshactl --json` and gives all that it said.
+    /// Runs `parikshactl --json` and gives all that it said. It acts with [`SCRIPT_TOKEN`] once that file exists.
     pub async fn ctl_output(&self, arguments: &[&str]) -> anyhow::Result<Output> {
-        let mut command = self.command();
+        let (mut command, token) = (self.command(), self.path(SCRIPT_TOKEN));
+        if token.exists() {
+            command.env("PARIKSHA_TOKEN_FILE", token);
+        }
         command
             .arg("--data")
             .arg(&self.plan.data)

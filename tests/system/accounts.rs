@@ -50,6 +50,7 @@ async fn people_do_what_their_roles_allow_and_nothing_else() -> Result<()> {
     verdicts_wait_for_the_closing(&cluster, &officers, &staff).await?;
     a_district_sees_only_itself(&staff[&Role::District]).await?;
     two_officers_bring_somebody_back_or_put_them_out(&cluster, &officers).await?;
+    one_officer_cancels_a_reset_from_a_machine(&cluster, &officers[1]).await?;
     five_wrong_tries_are_five_at_all_coordinators(&cluster).await?;
     strict_mode_takes_the_exam_from_the_shared_token(&cluster, &officers).await?;
     without_a_majority_people_see_only_the_status(&cluster, &staff[&Role::Auditor]).await?;
@@ -206,6 +207,18 @@ async fn two_officers_bring_somebody_back_or_put_them_out(
     refused(login(&stranger, "guess").await, "too many wrong tries")
 }
 
+async fn one_officer_cancels_a_reset_from_a_machine(cluster: &Cluster, officer: &Person<'_>) -> Result<()> {
+    let data = cluster.plan.coordinator(2).data.display().to_string();
+    let announce = ["as-coordinator", "reset-officer", "Asha", "--data", &data];
+    let said = cluster.local(&announce).await?;
+    ensure!(
+        String::from_utf8_lossy(&said.stdout).contains("again in 48 hours"),
+        "{said:?}"
+    );
+    officer.ctl("account cancel-reset Asha").await?;
+    refused(officer.ctl("account cancel-reset Asha").await, "no reset of Asha")
+}
+
 /// A name without an account fares the same, so the answers do not tell which names have one.
 async fn five_wrong_tries_are_five_at_all_coordinators(cluster: &Cluster) -> Result<()> {
     let http = http(cluster)?;
@@ -249,10 +262,13 @@ async fn strict_mode_takes_the_exam_from_the_shared_token(
     both(officers, "token remove prometheus").await?;
     everywhere(cluster, &token, "metrics", StatusCode::UNAUTHORIZED).await?;
 
+    let context = ContextFile::read(&cluster.plan.coordinator(1).data)?.context("ops.json")?;
+    cluster.file("operator", context.token)?;
+    let operator = Person::new(cluster, "operator");
     both(officers, "cluster strict on").await?;
-    ops(cluster, "node list").await?;
+    operator.ctl("node list").await?;
     for command in ["exam create other --title Other", "cluster strict off"] {
-        refused(ops(cluster, command).await, "strict mode")?;
+        refused(operator.ctl(command).await, "strict mode")?;
     }
     let refusals = officers[0].ctl("audit list --find refused --by ops").await?;
     ensure!(

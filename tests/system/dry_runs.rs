@@ -16,7 +16,7 @@ async fn dry_run(cluster: &Cluster, line: &str) -> anyhow::Result<(Option<i32>, 
         let log = cluster.ctl_output(&["audit", "export"]).await?.stdout;
         let entries = serde_json::Deserializer::from_slice(&log).into_iter::<Value>();
         let mut entries = entries.collect::<Result<Vec<_>, _>>()?;
-        let is_by_caller = |by: &str| by == "ops" || by.starts_with("officer");
+        let is_by_caller = |by: &str| ["ops", "token script"].contains(&by) || by.starts_with("officer");
         entries
             .retain(|entry| entry["by"].as_str().is_some_and(is_by_caller) && entry["outcome"] != "refused");
         anyhow::ensure!(!entries.is_empty(), "the audit log has the setup");

@@ -4,7 +4,7 @@ use std::process::{Output, Stdio};
 
 use anyhow::{Context, ensure};
 use serde_json::Value;
-use tests::cluster::Cluster;
+use tests::cluster::{Cluster, SCRIPT_TOKEN};
 use tokio::io::AsyncWriteExt;
 use totp_rs::Totp;
 
@@ -25,12 +25,20 @@ impl<'a> Person<'a> {
         }
     }
 
-    /// Adds the first two officers, Asha and Balu, and signs them in.
+    /// Adds the first two officers, Asha and Balu, and signs them in. From then on [`Cluster::ctl`] uses a named token.
     pub(crate) async fn officers(cluster: &'a Cluster) -> anyhow::Result<[Self; 2]> {
-        Ok([
+        let token = cluster.path("new.token");
+        let add = format!(
+            "token add script --roles officer,engineer --out {}",
+            token.display()
+        );
+        ops(cluster, &add).await?;
+        let officers = [
             Self::add(cluster, "Asha", "officer").await?,
             Self::add(cluster, "Balu", "officer").await?,
-        ])
+        ];
+        std::fs::rename(token, cluster.path(SCRIPT_TOKEN))?;
+        Ok(officers)
     }
 
     /// Adds and activates an account with the operators' token, which works until there are two officers.
@@ -159,7 +167,7 @@ pub(crate) async fn deal_shares(cluster: &Cluster, paper: &str) -> anyhow::Resul
     fetch_shares(cluster, paper, "shares").await
 }
 
-/// Runs a command of words without blanks with the operators' token.
+/// Runs a command of words without blanks with the operators' token, or with the named token of [`Person::officers`].
 pub(crate) async fn ops(cluster: &Cluster, command: &str) -> anyhow::Result<Value> {
     cluster.ctl(&command.split(' ').collect::<Vec<_>>()).await
 }

@@ -92,7 +92,7 @@ async fn the_tour_ends_at_a_portal_with_a_published_sample_even_after_an_interru
         .error_for_status()?;
     cluster.ctl(&["portal", "status", "--wait"]).await?;
     assert_eq!(
-        cluster.ctl(&["objection", "list", "autumn", "1"]).await?[0]["item"],
+        as_officer(&cluster, &["objection", "list", "autumn", "1"]).await?[0]["item"],
         8
     );
 
@@ -139,6 +139,11 @@ fn sign_in_of(cluster: &Cluster, file: &str, number: &str) -> Result<SignIn> {
     })
 }
 
+async fn as_officer(cluster: &Cluster, command: &[&str]) -> Result<Value> {
+    let token = cluster.path("controller.token").display().to_string();
+    cluster.ctl(&[command, &["--token-file", &token]].concat()).await
+}
+
 fn url(node: &NodePlan) -> String {
     format!("http://localhost:{}", node.plain.port())
 }
@@ -148,16 +153,18 @@ async fn there_is_an_exam_at_each_stage(cluster: &Cluster, newcomer: &SignIn) ->
     let sittings: Vec<Value> = serde_json::from_value(cluster.ctl(&["sitting", "list"]).await?)?;
     assert!(sittings.iter().all(|row| row["exam"].is_string()), "{sittings:?}");
     let sitting_at = async |name: &str, step: &str| {
-        let exam = cluster.ctl(&["exam", "show", name]).await?;
+        let exam = as_officer(cluster, &["exam", "show", name]).await?;
         ensure!(exam["step"] == step, "{exam}");
         Ok(exam["sittings"][0]["id"].to_string())
     };
     sitting_at("winter", "allot").await?;
     let running = sitting_at("aptitude-2", "running").await?.parse()?;
     crowd::wait_until_startable(cluster, std::slice::from_ref(newcomer), running).await?;
-    let marking = cluster
-        .ctl(&["marks", "status", &sitting_at("essay", "closed").await?])
-        .await?;
+    let marking = as_officer(
+        cluster,
+        &["marks", "status", &sitting_at("essay", "closed").await?],
+    )
+    .await?;
     assert!(marking[0]["agreed"] == 47 && marking[0]["once"] == 3, "{marking}");
     Ok(())
 }
@@ -193,7 +200,7 @@ async fn the_examiner_has_held_both_tests(cluster: &Cluster, me: &str) -> Result
 }
 
 async fn the_school_has_its_own_nodes(cluster: &Cluster) -> Result<()> {
-    cluster.ctl(&["exam", "allot", "winter"]).await?;
+    as_officer(cluster, &["exam", "allot", "winter"]).await?;
     let sign_in = sign_in_of(cluster, "exam-codes.csv", "800013")?;
     for node in cluster.plan.venue_nodes() {
         let client = crowd::signed_in_at(&url(&node), &sign_in).await?;

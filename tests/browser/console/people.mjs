@@ -1,10 +1,10 @@
 // Accounts that are made in the console, and what each role may not do.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { readFileSync, renameSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Desk, MARKUP } from "./desk.mjs";
-import { PROGRAM, asOfficer, both, ctl, path } from "./system.mjs";
+import { PROGRAM, SCRIPT_TOKEN, asOfficer, both, ctl, path } from "./system.mjs";
 import { CODE_MS, totp } from "./totp.mjs";
 
 export { totp };
@@ -99,11 +99,13 @@ export async function activate(device, name, invitation) {
   return Object.assign(desk, { step: codeStep() });
 }
 
-/** The engineer invites the first two officers of an empty system. */
+/** The engineer invites the first two officers of an empty system. From then on `ctl` uses a named token. */
 export async function firstOfficers(device, activates = activate) {
   const [names, desks] = [["Controller", "Secretary"], []];
+  await ctl("token", "add", "script", "--roles", "officer,engineer", "--out", path("new.token"));
   for (const name of names) await ctl("account", "add", name, "--roles", "officer");
   for (const name of names) desks.push(await activates(device, name, (await ctl("account", "invitation", name)).code));
+  renameSync(path("new.token"), SCRIPT_TOKEN);
   return desks;
 }
 

@@ -4,7 +4,7 @@
 // PARIKSHA_CONSOLE                        the console's address, if that system is `pariksha serve`
 import assert from "node:assert/strict";
 import { execFile, execFileSync } from "node:child_process";
-import { readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
@@ -15,7 +15,14 @@ import { PATIENCE_MS } from "../drivers/waiting.mjs";
 export const PROGRAM = setting("PARIKSHA_PROGRAM");
 export const DISTRICTS = ["Mumbai", "Pune", "Nagpur", "Nashik", "Aurangabad"];
 export const path = (name) => join(setting("PARIKSHA_LOCAL_DATA"), name);
-export const local = async (...words) => (await promisify(execFile)(PROGRAM, words.map(String), { maxBuffer: 1 << 28 })).stdout;
+/** The named token that `firstOfficers` adds, because the operators' token is then only an engineer's. */
+export const SCRIPT_TOKEN = path("script.token");
+
+export async function local(...words) {
+  const env = { ...process.env, ...(words[0] === "ctl" && existsSync(SCRIPT_TOKEN) && { PARIKSHA_TOKEN_FILE: SCRIPT_TOKEN }) };
+  return (await promisify(execFile)(PROGRAM, words.map(String), { env, maxBuffer: 1 << 28 })).stdout;
+}
+
 export const ctl = async (...words) => JSON.parse(await local("ctl", "--json", ...words));
 export const atNode = (node, ...words) => local("as-node", ...words, "--data", path(node));
 const ADDRESSES = (process.env.PARIKSHA_CONSOLE ?? await local("console")).match(/https?:\S+/gu);

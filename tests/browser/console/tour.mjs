@@ -54,7 +54,7 @@ async function cutTheLine(officer, person) {
   await local("wan", "heal", "mumbai");
   await problem.waitFor({ state: "detached" });
   await eventually(async () => {
-    const attempts = (await local("ctl", "--json", "attempt", "list", 1)).trim().split("\n").map((line) => JSON.parse(line));
+    const attempts = (await local("ctl", "--json", "--token-file", path("controller.token"), "attempt", "list", 1)).trim().split("\n").map((line) => JSON.parse(line));
     assert.ok(attempts.find(({ candidate }) => candidate === Number(person.candidate)).submission);
   });
 }

@@ -122,8 +122,8 @@ async fn the_audit_log_tells_it(cluster: &Cluster) -> Result<()> {
         .map(|entry| json!([entry["by"], entry["operation"], entry["outcome"]]))
         .collect();
     let expected = json!([
-        ["ops", "plan sitting", "done"],
-        ["ops", "change sitting", "refused"],
+        ["token script", "plan sitting", "done"],
+        ["token script", "change sitting", "refused"],
         ["officer Asha", "change sitting", "requested"],
         ["officer Balu", "change sitting", "done"],
     ]);

@@ -230,11 +230,9 @@ async fn start(system: &mut System, options: &Up) -> anyhow::Result<()> {
     setup::portal(system, &say).await?;
     say("waiting for every exam server to be ready");
     system.wait_until_ready().await?;
-    // If the centre refuses this command, as it does in strict mode, the welcome message names no hall.
-    let sheets = system
-        .ask(&["hall", "sheet", "--district", DISTRICTS[0].0, "--day", "today"])
-        .await
-        .unwrap_or_default();
+    // If the user has reset the officer, or added their own, the welcome message names no hall.
+    let sheet = ["hall", "sheet", "--district", DISTRICTS[0].0, "--day", "today"];
+    let sheets = seed::ask_as_board(system, &sheet).await.unwrap_or_default();
     let staff =
         officers::links(&system.plan).await? + &welcome::hall(&system.plan, &sheets).unwrap_or_default();
     progress.finish_and_clear();

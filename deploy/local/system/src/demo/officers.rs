@@ -69,15 +69,25 @@ pub(crate) async fn activate(plan: &Plan, name: &str, invitation: &str) -> Resul
     succeeded(&ctl(plan, name, &command, &format!("{typed}{code}\n")).await?)
 }
 
+/// Returns whether the first officer has begun to activate their account.
+pub(crate) fn is_first_activated(plan: &Plan) -> bool {
+    file(plan, NAMES[0], "json").exists()
+}
+
 /// Runs `command` under the account `name`, and returns the JSON that it prints.
 pub(crate) async fn ask(plan: &Plan, name: &str, command: &[&str]) -> Result<serde_json::Value> {
+    Ok(serde_json::from_slice(&run(plan, name, command).await?)?)
+}
+
+/// Runs `command` under the account `name`, and returns what it prints.
+pub(crate) async fn run(plan: &Plan, name: &str, command: &[&str]) -> Result<Vec<u8>> {
     let mut output = ctl(plan, name, command, "").await?;
     if !output.status.success() {
         session(plan, name).await?;
         output = ctl(plan, name, command, "").await?;
     }
     succeeded(&output)?;
-    Ok(serde_json::from_slice(&output.stdout)?)
+    Ok(output.stdout)
 }
 
 /// Runs `command` as each of the two officers, for an action that needs both approvals.

@@ -15,7 +15,7 @@ use std::fs;
 use anyhow::Context;
 use serde_json::Value;
 
-use crate::demo::{sample, system::System};
+use crate::demo::{officers, sample, system::System};
 
 /// The board's name on admit cards and certificates.
 const BOARD: &str = "Sample Council of Examination";
@@ -47,6 +47,19 @@ fn rows(list: &Value) -> &[Value] {
     list.as_array().map_or(&[], Vec::as_slice)
 }
 
+/// Runs a command that an engineer may not give. The operators' token can do so only until the sample has its officers.
+pub(crate) async fn ask_as_board(system: &mut System, command: &[&str]) -> anyhow::Result<Value> {
+    if officers::is_first_activated(&system.plan) {
+        officers::ask(&system.plan, officers::NAMES[0], command).await
+    } else {
+        system.ask(command).await
+    }
+}
+
+async fn is_strict(system: &mut System) -> anyhow::Result<bool> {
+    Ok(system.ask(&["whoami"]).await?["strict"] == true)
+}
+
 /// Returns whether the centre has no paper, sitting or candidate.
 async fn has_no_content(system: &mut System) -> anyhow::Result<bool> {
     let has_candidates = |district: &Value| district["candidates"]["registered"].as_u64() > Some(0);
@@ -58,6 +71,9 @@ async fn has_no_content(system: &mut System) -> anyhow::Result<bool> {
 }
 
 async fn has_officers(system: &mut System) -> anyhow::Result<bool> {
+    if is_strict(system).await? {
+        return Ok(true);
+    }
     // A system that an earlier version created lists no accounts until its upgrade is finished.
     if system.ask(&["upgrade", "show"]).await?["finished"] != true {
         system.ask(&["upgrade", "finish"]).await?;
@@ -104,8 +120,12 @@ async fn fill(system: &mut System, teachers: usize, say: &dyn Fn(&str)) -> anyho
         say("adding an examiner, with a district of her own");
         training::add_examiner(system).await?;
     }
-    say("making the sample's accounts");
-    staff::add(system).await
+    // Strict mode begins with the last step of `staff::add`.
+    if !is_strict(system).await? {
+        say("making the sample's accounts");
+        staff::add(system).await?;
+    }
+    Ok(())
 }
 
 /// Registers more sample candidates, if needed so that at least `teachers` of them have yet to sit.
@@ -122,9 +142,11 @@ async fn ensure_exam(system: &mut System, name: &str, title: &str) -> anyhow::Re
     match rows(&exams).iter().find(|row| row["name"] == name) {
         Some(row) => Ok(row.clone()),
         None => {
-            system
-                .ask(&["exam", "create", name, "--title", title, "--board", BOARD])
-                .await
+            ask_as_board(
+                system,
+                &["exam", "create", name, "--title", title, "--board", BOARD],
+            )
+            .await
         }
     }
 }
@@ -139,7 +161,9 @@ async fn ensure_paper(system: &mut System, title: &str) -> anyhow::Result<Value>
     let name = title.to_lowercase().replace(' ', "-");
     let file = system.plan.data.join(name).with_extension("csv");
     fs::write(&file, sample::PAPER).context("a sample paper cannot be written")?;
-    system
-        .ask(&["paper", "import", &file.to_string_lossy(), "--title", title])
-        .await
+    ask_as_board(
+        system,
+        &["paper", "import", &file.to_string_lossy(), "--title", title],
+    )
+    .await
 }

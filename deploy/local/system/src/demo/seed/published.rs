@@ -13,7 +13,6 @@ use serde_json::{Value, json};
 
 use super::rows;
 use crate::{
-    ctl::Ctl,
     demo::{
         officers,
         plan::Plan,
@@ -53,7 +52,6 @@ const NOTICE: [&str; 6] = [
 /// Acts as the sample's examination board.
 struct Board {
     plan: Plan,
-    ctl: Ctl,
     sign_ins: Vec<SignIn>,
 }
 
@@ -85,7 +83,6 @@ pub(crate) fn start(plan: &Plan, tasks: &Tasks) {
 
 async fn run(plan: Plan) -> Result<()> {
     let board = Board {
-        ctl: Ctl::new(plan.ops_context()),
         sign_ins: sign_ins::read(&plan.portal_codes())?,
         plan,
     };
@@ -115,7 +112,7 @@ async fn run(plan: Plan) -> Result<()> {
 
 impl Board {
     async fn ask(&self, command: &[&str]) -> Result<Value> {
-        self.ctl.ask_now(command).await
+        officers::ask(&self.plan, officers::NAMES[0], command).await
     }
 
     /// Returns the row in the output of `SUBJECT list` whose `field` equals `value`.

@@ -8,7 +8,7 @@ use std::fs;
 use anyhow::{Context, Result};
 use serde_json::Value;
 
-use super::{ensure_exam, ensure_paper, rows};
+use super::{ask_as_board, ensure_exam, ensure_paper, rows};
 use crate::demo::{
     officers,
     plan::{DISTRICTS, Plan},
@@ -89,7 +89,7 @@ async fn plan_round(system: &mut System, round: usize, teachers: usize) -> Resul
     if rows(&exam["sittings"]).is_empty() {
         register(system, &name, per_district(teachers, 0)).await?;
         let create = ["sitting", "create", "--exam", &name, "--paper", paper];
-        system.ask(&[&create[..], &sample::SITTING_NOW].concat()).await?;
+        ask_as_board(system, &[&create[..], &sample::SITTING_NOW].concat()).await?;
     }
     Ok((row["released"] != true).then(|| paper.to_owned()))
 }
@@ -101,9 +101,11 @@ pub(super) async fn with_candidates(system: &mut System, teachers: usize, say: &
     let Some((round, exam)) = last_round(&exams).filter(|(_, exam)| exam["step"] == "running") else {
         return Ok(());
     };
-    let sitting = system
-        .ask(&["sitting", "show", &exam["sittings"][0]["id"].to_string()])
-        .await?;
+    let sitting = ask_as_board(
+        system,
+        &["sitting", "show", &exam["sittings"][0]["id"].to_string()],
+    )
+    .await?;
     let count = |value: &Value| value.as_u64().unwrap_or(0) as usize;
     let begun = rows(&sitting["districts"])
         .iter()
@@ -124,19 +126,10 @@ fn per_district(teachers: usize, begun: usize) -> usize {
 
 async fn register(system: &mut System, exam: &str, per_district: usize) -> Result<()> {
     extend_list(&system.plan, per_district).context("the sample's list of applicants cannot be written")?;
-    let list = system.plan.codes();
+    let list = system.plan.codes().display().to_string();
     // `--partial` skips a number that the user has given to somebody else.
-    system
-        .ask(&[
-            "candidate",
-            "import",
-            &list.to_string_lossy(),
-            "--exam",
-            exam,
-            "--partial",
-        ])
-        .await
-        .map(drop)
+    let import = ["candidate", "import", &list, "--exam", exam, "--partial"];
+    ask_as_board(system, &import).await.map(drop)
 }
 
 /// Extends the list of applicants to `per_district` candidates in each district. The list is also the file of access

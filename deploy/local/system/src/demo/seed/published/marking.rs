@@ -1,16 +1,12 @@
 //! Two simulated markers mark nearly all essays, so that a new user can finish the marking and publish the result
 //! within minutes.
 
-use std::{ffi::OsString, fs, path::Path};
+use std::{fs, path::Path};
 
 use anyhow::{Context, Result};
 use protocol::ids::SittingId;
 
-use crate::{
-    ctl::run_role,
-    demo::{officers, plan::Plan, sample::essays},
-    role::Role,
-};
+use crate::demo::{officers, plan::Plan, sample::essays};
 
 /// The largest difference between two markers' marks that needs no moderator.
 const TOLERANCE: &str = "3";
@@ -54,12 +50,7 @@ pub(super) async fn mark_most(plan: &Plan, sitting: SittingId) -> Result<()> {
             "--out",
             &path,
         ];
-        let context = ["--context".into(), plan.ops_context().into()];
-        run_role(
-            Role::Ctl,
-            export.map(OsString::from).into_iter().chain(context).collect(),
-        )
-        .await?;
+        officers::run(plan, officers::NAMES[0], &export).await?;
         if fill_in(&file, marker)? > 0 {
             officers::both(plan, &["marks", "import", &path, "--marker", marker.name]).await?;
         }

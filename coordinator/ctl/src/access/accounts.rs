@@ -214,8 +214,8 @@ pub(crate) async fn run(
         }
         AccountCommand::Reset { name, dry_run } => reset(name, dry_run, client, output).await,
         AccountCommand::CancelReset { name } => {
-            let done = client.call(CancelReset { account: name }).await?;
-            output.show(&done, |()| "The reset is cancelled.".to_owned())
+            client.call(CancelReset { account: name }).await?;
+            output.show(&(), |()| "The reset is cancelled.".to_owned())
         }
         AccountCommand::Remove { name, dry_run } => {
             let dry_run =

@@ -24,7 +24,7 @@ use protocol::{
     hash::Hash,
     limits::MESSAGE_BYTES_MAX,
 };
-use store::whole_file;
+use store::{held_file, whole_file};
 
 use super::stored::Stored;
 
@@ -167,8 +167,9 @@ impl DocumentFile {
         Ok(())
     }
 
+    /// Returns whether somebody has deleted, renamed or replaced the file.
     pub(super) fn is_gone(&self) -> bool {
-        !self.path.exists()
+        held_file::is_displaced(&self.file, &self.path)
     }
 
     /// Atomically rewrites the file with only `all`. Use this when a document replaces one of the same or a higher

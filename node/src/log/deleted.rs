@@ -1,6 +1,6 @@
-//! Recovers from somebody deleting the log files under the running node, for example to free disk space. The open files
-//! stay readable until this process ends. So the node shuts down, rewrites the files from their open handles, and
-//! restarts on them.
+//! Recovers from somebody displacing (deleting, renaming or replacing) the log files under the running node, for
+//! example to free disk space. The open files stay readable until this process ends. So the node shuts down, rewrites
+//! the files from their open handles, and restarts on them.
 
 use std::{io, time::Duration};
 
@@ -25,36 +25,36 @@ impl LogFiles {
         Self { on_disk }
     }
 
-    /// Starts a task that shuts the node down when files of its logs have been deleted.
+    /// Starts a task that shuts the node down when files of its logs have been displaced.
     pub(crate) fn watch(&self, tasks: &Tasks) {
         let (files, shutdown) = (self.clone(), tasks.shutdown_token());
         tasks.spawn("log-files", async move {
             while timeout(POLL_EVERY, shutdown.cancelled()).await.is_err() {
                 let files = files.clone();
-                if disk_work(move || !files.deleted().is_empty()).await {
+                if disk_work(move || !files.displaced().is_empty()).await {
                     shutdown.cancel();
                 }
             }
         });
     }
 
-    /// Returns the logs whose files somebody has deleted. Logs that the node itself is removing or repacking are not
+    /// Returns the logs whose files somebody has displaced. Logs that the node itself is removing or repacking are not
     /// included.
-    fn deleted(&self) -> Vec<FrameReader> {
-        let own = Some(&self.on_disk.own.reader).filter(|own| own.is_deleted());
+    fn displaced(&self) -> Vec<FrameReader> {
+        let own = Some(&self.on_disk.own.reader).filter(|own| own.is_displaced());
         let mut logs = Vec::from_iter(own.cloned());
-        logs.extend(self.on_disk.earlier.deleted());
-        logs.extend(self.on_disk.copies.deleted());
+        logs.extend(self.on_disk.earlier.displaced());
+        logs.extend(self.on_disk.copies.displaced());
         logs
     }
 
-    /// Rewrites the deleted logs, and returns whether there were any. Call it after all tasks have ended.
+    /// Rewrites the displaced logs, and returns whether there were any. Call it after all tasks have ended.
     pub fn put_back(&self) -> io::Result<bool> {
-        let deleted = self.deleted();
-        for log in &deleted {
+        let displaced = self.displaced();
+        for log in &displaced {
             log.put_back()?;
-            tracing::error!(log = %log.id(), head = %log.head().sequence, "somebody deleted the files of this log of answers; they are written anew. To make room, delete nothing that is Pariksha's");
+            tracing::error!(log = %log.id(), head = %log.head().sequence, "somebody deleted the files of this log of answers, or renamed or replaced them; they are written anew. To make room, delete nothing that is Pariksha's");
         }
-        Ok(!deleted.is_empty())
+        Ok(!displaced.is_empty())
     }
 }

@@ -71,11 +71,11 @@ impl EarlierLogs {
             .clone()
     }
 
-    /// Returns the incarnations whose files somebody has deleted. It checks under the list's lock, so that a log that
+    /// Returns the incarnations whose files somebody has displaced. It checks under the list's lock, so that a log that
     /// retention is removing is not reported: retention takes it off the list first.
-    pub(super) fn deleted(&self) -> Vec<FrameReader> {
+    pub(super) fn displaced(&self) -> Vec<FrameReader> {
         let readers = self.readers.read().unwrap_or_else(PoisonError::into_inner);
-        readers.iter().filter(|log| log.is_deleted()).cloned().collect()
+        readers.iter().filter(|log| log.is_displaced()).cloned().collect()
     }
 
     fn remove(&self, log: &LogId) {

@@ -266,6 +266,10 @@ impl FrameStore for FrameLog {
         let mut batch = Batch::default();
         batch.put(&key(frame.first()), frame.bytes());
         self.store.commit(batch)?;
+        // The next start would not find this frame, so it must not be acknowledged.
+        if self.store.is_displaced() {
+            return Err(self.store.fail("its files were renamed or replaced".to_owned()));
+        }
         let after = Watermark::after(frame);
         self.head.write(after).map_err(|error| {
             self.store

@@ -286,13 +286,13 @@ impl Copies {
         self.read().values().map(|copy| copy.reader.clone()).collect()
     }
 
-    /// Returns the copies whose files somebody else has deleted. The node also deletes files when it packs, reopens or
+    /// Returns the copies whose files somebody else has displaced. The node also deletes files when it packs, reopens or
     /// removes a copy, but it then holds the writer's lock and leaves [`Writer::Gone`].
-    pub(in crate::log) fn deleted(&self) -> Vec<FrameReader> {
+    pub(in crate::log) fn displaced(&self) -> Vec<FrameReader> {
         let copies: Vec<_> = self.read().values().cloned().collect();
         copies
             .iter()
-            .filter(|copy| copy.reader.is_deleted() && !matches!(*copy.writer(), Writer::Gone))
+            .filter(|copy| copy.reader.is_displaced() && !matches!(*copy.writer(), Writer::Gone))
             .map(|copy| copy.reader.clone())
             .collect()
     }

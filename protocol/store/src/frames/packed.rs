@@ -8,7 +8,7 @@
 use std::{
     fs::File,
     io::{self, BufRead, BufReader, ErrorKind, Read},
-    os::unix::fs::{FileExt, MetadataExt},
+    os::unix::fs::FileExt,
     path::{Path, PathBuf},
     sync::atomic::{AtomicUsize, Ordering},
 };
@@ -22,7 +22,7 @@ use protocol::{
 };
 
 use super::{HEAD, head::HeadFile};
-use crate::{Doubt, OpenError, StoreError, SyncMode, directory, page_cache};
+use crate::{Doubt, OpenError, StoreError, SyncMode, directory, held_file, page_cache};
 
 pub(super) const PACKED: &str = "frames";
 
@@ -223,24 +223,16 @@ impl Packed {
         }
     }
 
-    /// Returns whether the file was deleted. This can be detected only if the file was kept open.
-    pub(super) fn is_deleted(&self) -> bool {
+    /// Returns whether the file was deleted, renamed or replaced. This can be detected only if the file was kept open.
+    pub(super) fn is_displaced(&self) -> bool {
         let open = self.open.as_ref();
-        open.is_some_and(|held| held.0.metadata().is_ok_and(|file| file.nlink() == 0))
+        open.is_some_and(|held| held_file::is_displaced(&held.0, &self.path))
     }
 
-    /// Recreates a deleted file from its open handle.
+    /// Recreates a displaced file from its open handle.
     pub(super) fn put_back(&self) -> io::Result<()> {
-        let Some(held) = &self.open else { return Ok(()) };
-        directory::create(&directory::parent(&self.path))?;
-        let mut deleted = Part {
-            file: &held.0,
-            next: 0,
-            end: self.bytes,
-        };
-        let mut new = File::create(&self.path)?;
-        io::copy(&mut deleted, &mut new)?;
-        new.sync_all()
+        let open = self.open.as_ref();
+        open.map_or(Ok(()), |held| held_file::put_back(&held.0, &self.path))
     }
 
     pub(super) fn dir(&self) -> PathBuf {
@@ -377,15 +369,22 @@ mod tests {
     }
 
     #[test]
-    fn a_deleted_one_is_written_anew() {
-        let place = tempfile::tempdir().unwrap();
-        let dir = place.path().join("log");
-        let frames = chain::frames(20, 2);
-        let reader = completed(&dir, &frames);
-        fs::remove_dir_all(&dir).unwrap();
-        assert!(reader.is_deleted());
-        reader.put_back().unwrap();
-        let again = open_complete(&dir, None, &mut |_| ()).unwrap().unwrap();
-        assert_eq!(again.read(Sequence(1), usize::MAX).unwrap(), frames);
+    fn a_deleted_or_renamed_one_is_written_anew() {
+        for is_renamed in [false, true] {
+            let place = tempfile::tempdir().unwrap();
+            let dir = place.path().join("log");
+            let frames = chain::frames(20, 2);
+            let reader = completed(&dir, &frames);
+            assert!(!reader.is_displaced());
+            if is_renamed {
+                fs::rename(&dir, place.path().join("elsewhere")).unwrap();
+            } else {
+                fs::remove_dir_all(&dir).unwrap();
+            }
+            assert!(reader.is_displaced());
+            reader.put_back().unwrap();
+            let again = open_complete(&dir, None, &mut |_| ()).unwrap().unwrap();
+            assert_eq!(again.read(Sequence(1), usize::MAX).unwrap(), frames);
+        }
     }
 }

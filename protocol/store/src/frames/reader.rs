@@ -114,15 +114,15 @@ impl FrameReader {
         Ok(frames)
     }
 
-    /// Returns whether the log's files were deleted while it was open.
-    pub fn is_deleted(&self) -> bool {
+    /// Returns whether the log's files were deleted, renamed or replaced while it was open.
+    pub fn is_displaced(&self) -> bool {
         match &self.source {
-            Source::Database(store) => store.is_deleted(),
-            Source::Packed(packed) => packed.is_deleted(),
+            Source::Database(store) => store.is_displaced(),
+            Source::Packed(packed) => packed.is_displaced(),
         }
     }
 
-    /// Recreates the files of a deleted log. The open log accepts no more frames afterwards, so open it again.
+    /// Recreates the files of a displaced log. The open log accepts no more frames afterwards, so open it again.
     pub fn put_back(&self) -> io::Result<()> {
         let dir = match &self.source {
             Source::Database(store) => {

@@ -236,6 +236,31 @@ fn a_quarantined_directory_is_kept_whole_and_its_place_is_free() {
 }
 
 #[test]
+fn a_log_that_is_renamed_or_replaced_takes_nothing_more_and_is_written_back() {
+    for is_replaced in [false, true] {
+        let temp = tempfile::tempdir().unwrap();
+        let dir = temp.path().join("log");
+        let chain = frames(20, 3);
+        let mut open = FrameLog::create(&dir, log(), &settings()).unwrap();
+        for frame in &chain[..10] {
+            open.append(frame).unwrap();
+        }
+        let reader = open.reader();
+        fs::rename(&dir, temp.path().join("elsewhere")).unwrap();
+        if is_replaced {
+            let mut older = FrameLog::create(&dir, log(), &settings()).unwrap();
+            older.append(&chain[0]).unwrap();
+        }
+        assert!(reader.is_displaced());
+        open.append(&chain[10]).unwrap_err();
+        reader.put_back().unwrap();
+        drop((open, reader));
+        let (_, visited) = sound(&dir);
+        assert!(visited.len() >= 10 && chain.starts_with(&visited));
+    }
+}
+
+#[test]
 fn nothing_is_taken_into_deleted_files_and_what_was_is_written_anew() {
     let temp = tempfile::tempdir().unwrap();
     let dir = temp.path().join("log");
@@ -245,9 +270,9 @@ fn nothing_is_taken_into_deleted_files_and_what_was_is_written_anew() {
         log.append(frame).unwrap();
     }
     let reader = log.reader();
-    assert!(!reader.is_deleted());
+    assert!(!reader.is_displaced());
     fs::remove_dir_all(&dir).unwrap();
-    assert!(reader.is_deleted());
+    assert!(reader.is_displaced());
     let refused = log.append(&chain[10]).unwrap_err().to_string();
     assert!(refused.contains("deleted"), "{refused}");
     reader.put_back().unwrap();

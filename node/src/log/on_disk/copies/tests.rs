@@ -107,10 +107,10 @@ fn a_copy_that_is_packed_or_reopened_does_not_count_as_deleted() {
             }
         });
         while !writer.is_finished() {
-            assert!(held.deleted().is_empty());
+            assert!(held.displaced().is_empty());
         }
     });
     fs::remove_dir_all(directory.path().join("copies").join(first.to_string())).unwrap();
-    let deleted: Vec<_> = held.deleted().iter().map(FrameReader::id).collect();
+    let deleted: Vec<_> = held.displaced().iter().map(FrameReader::id).collect();
     assert_eq!(deleted, [first]);
 }

@@ -102,12 +102,15 @@ export function focusHeading(parent) {
  * Reading by lines leaves a caret in the page, which Chromium would move into the dialog before the focus. Orca follows a caret
  * silently, and does not name a dialog that it is in already.
  *
- * The page behind it becomes inert, and its live regions silent. So the dialog gets one of its own for `announce`.
+ * The page behind it becomes inert, and its live regions silent. So the dialog gets its own: one for `announce` and one
+ * for the banner, so that neither overwrites what the other has yet to speak.
  * @param {HTMLDialogElement} dialog
  */
 export function openAloud(dialog) {
-  dialog.querySelector(".announcer")?.remove();
-  dialog.append(h("p", { class: "announcer unseen", "aria-live": "polite" }));
+  for (const name of ["announcer", "banner-aloud"]) {
+    dialog.querySelector(`.${name}`)?.remove();
+    dialog.append(h("p", { class: `${name} unseen`, "aria-live": "polite" }));
+  }
   getSelection()?.removeAllRanges();
   dialog.showModal();
 }

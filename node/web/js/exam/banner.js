@@ -1,7 +1,7 @@
 // The quiet line above the buttons: the district does not answer, time was added, or the real exam waits. It lies over the page, so that
 // nothing moves under a finger; it takes no focus and stops nothing.
 import { nodesToAccept } from "../district/certificate.js";
-import { announce, button, byId, h } from "../dom.js";
+import { button, byId, h } from "../dom.js";
 import { serverLinks } from "../lobby/servers_note.js";
 import { areSafeHere, connectionLine } from "./banner_rules.js";
 import { watchEdges } from "./edges.js";
@@ -55,7 +55,7 @@ class Banner {
     if (toAccept.length > 0) this.#box.append(h("p", { "data-certificate": true }, app.say("warningAgain")), ...serverLinks(app.say, toAccept));
     // The banner is a live region, but not while a dialog makes it inert.
     const news = [...this.#box.querySelectorAll("p")].map((line) => line.textContent).join(" ");
-    if (news && document.querySelector("dialog[open]")) announce(news);
+    for (const region of document.querySelectorAll("dialog[open] > .banner-aloud")) region.textContent = news;
     if (hadFocus) (this.#box.querySelector("button") ?? byId("main")).focus({ preventScroll: true });
   }
 

@@ -241,7 +241,7 @@ async function hearsInADialog(person) {
   const { page, context } = person;
   const session = await context.newCDPSession(page);
   const isHeard = async (words) => {
-    await page.waitForFunction((text) => document.querySelector("#announcer").textContent.includes(text), words);
+    await page.waitForFunction((text) => [...document.querySelectorAll("dialog[open] > [aria-live]")].some((one) => one.textContent.includes(text)), words);
     const { nodes } = await session.send("Accessibility.getFullAXTree");
     const live = nodes.filter(({ ignored, properties }) => !ignored && properties?.some(({ name }) => name === "live"));
     const said = nodes.filter(({ parentId }) => live.some(({ nodeId }) => nodeId === parentId));
@@ -252,15 +252,14 @@ async function hearsInADialog(person) {
     const now = performance.now.bind(performance);
     performance.now = () => now() + ms;
   }, seconds * 1000);
-  // The banner's note about the file lapses first, or it would be spoken in the same moment as the time.
-  await putForward(60);
-  await page.locator("#banner [data-file]").waitFor({ state: "detached" });
   await resize(page, SIZES[0]);
   await person.until("review");
   await person.press("[data-do=submit]");
   await page.locator("dialog[open]").waitFor();
   const left = (await page.locator("[role=timer]").textContent()).split(":").reduce((sum, part) => sum * 60 + Number(part), 0);
   await putForward(left - 290);
+  // The banner's note about the file lapses in the same moment, which must not overwrite the time.
+  await page.locator("#banner [data-file]").waitFor({ state: "detached" });
   await isHeard("Minutes left: 5");
   await context.unroute("**/api/**");
   await isHeard(await page.locator("#banner [data-connection=back] b").textContent());

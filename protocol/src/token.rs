@@ -34,6 +34,10 @@ pub struct Claims {
     /// continue its attempt.
     #[serde(default)]
     pub code: Option<CodeClaim>,
+    /// After a sign-in with an invigilator's spare code, the planned sitting for which that code was given. The token
+    /// then opens only that sitting and its reserves.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub only: Option<SittingId>,
 }
 
 /// Identifies a candidate's access code, as a node knew it at one revision of its feed.
@@ -102,6 +106,11 @@ impl AttemptClaim {
 }
 
 impl Claims {
+    /// Returns whether the token is valid for the `planned` sitting and its reserves.
+    pub fn covers(&self, planned: SittingId) -> bool {
+        self.only.is_none_or(|only| only == planned)
+    }
+
     /// Returns the claims of the token that this device gets when it starts `attempt`. `known` is the attempt's epochs
     /// that the node knows of.
     #[must_use]

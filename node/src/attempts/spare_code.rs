@@ -4,7 +4,7 @@
 use protocol::{
     hall::{Act, EntryId},
     hash::Hash,
-    ids::{AttemptKey, CandidateId},
+    ids::{AttemptKey, CandidateId, SittingId},
     roster::{access_code, normal_access_code},
 };
 
@@ -26,13 +26,13 @@ pub fn of(district_key: &Hash, candidate: CandidateId, entry: EntryId) -> String
 }
 
 /// Checks `typed` against the candidate's latest spare code, which must be unexpired and unused. If it matches, logs
-/// the code as used and returns `true`.
+/// the code as used and returns the planned sitting for which it was given. Its invigilator has no say in any other.
 pub async fn redeem(
     attempts: &Attempts,
     catalogue: &Catalogue,
     candidate: CandidateId,
     typed: &str,
-) -> Result<bool, AppendError> {
+) -> Result<Option<SittingId>, AppendError> {
     // Compare hashes, because `blake3::Hash` compares in constant time.
     let hashed = |code: &str| normal_access_code(code).map(|code| blake3::hash(code.as_bytes()));
     let given = catalogue.sittings.keys().find_map(|&sitting| {
@@ -47,8 +47,8 @@ pub async fn redeem(
         let is_right = hashed(&of(&catalogue.telephone_key?, candidate, id)) == hashed(typed);
         (is_right && attempts.when().at.since_ms(entry.at).abs() < VALID_MS).then_some((key, id))
     });
-    let Some((key, id)) = given else { return Ok(false) };
-    attempts
+    let Some((key, id)) = given else { return Ok(None) };
+    let is_first_use = attempts
         .write_entry(
             key,
             &Author {
@@ -57,5 +57,6 @@ pub async fn redeem(
             },
             Act::CodeUsed,
         )
-        .await
+        .await?;
+    Ok(is_first_use.then(|| catalogue.original_of(key.sitting)))
 }

@@ -85,6 +85,7 @@ mod tests {
             }),
             stays: Stays::default(),
             code: None,
+            only: None,
         }
     }
 

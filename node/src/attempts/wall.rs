@@ -19,6 +19,11 @@ pub fn test_of(catalogue: &Catalogue, sitting: &Sitting) -> Option<ExamId> {
     sitting.exam().filter(|exam| is_walled(catalogue, *exam))
 }
 
+/// Returns whether `sitting` is an examiner's test that this node must not serve at `now`.
+pub fn is_barred(catalogue: &Catalogue, sitting: &Sitting, now: Instant) -> bool {
+    test_of(catalogue, sitting).is_some() && has_board_day(catalogue, now, now)
+}
+
 /// Returns whether only examiners' tests list this candidate. Somebody on no list counts if they began such a test,
 /// because they can still sign in after they were removed or the test has retired.
 pub fn is_only_in_tests(catalogue: &Catalogue, table: &AttemptTable, id: CandidateId) -> bool {

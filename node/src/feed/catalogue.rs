@@ -101,7 +101,7 @@ pub struct Catalogue {
     pub drilled: BTreeMap<CandidateId, Candidate>,
     /// The revision of the newest document.
     pub revision: Revision,
-    /// The highest `revision` since this node started. A restored centre goes back to lower revisions, but this stays.
+    /// The highest `revision` that this node has had. A restored centre goes back to lower revisions, but this stays.
     pub revision_max: Revision,
     /// A value that changes when the catalogue may have changed without a new revision: after a restore of the centre,
     /// the import of a bundle, or a telephone code.
@@ -231,6 +231,13 @@ impl Catalogue {
         self.sittings
             .get(&sitting)
             .is_some_and(|one| self.closed.contains(&(sitting, one.order_secret)))
+    }
+
+    /// Returns whether `sitting` belongs to a test that was closed, which can happen before its planned end. The closing
+    /// also withdraws the paper, but a restore of the centre can take that back.
+    pub fn is_closed_test(&self, sitting: SittingId) -> bool {
+        let exam = self.sittings.get(&sitting).and_then(Sitting::exam);
+        self.is_closed(sitting) && exam.is_some_and(|exam| self.test(exam).is_some())
     }
 
     /// Returns whether `sitting` took place and is over for good: its exam is closed, or it is a test whose paper was

@@ -232,7 +232,8 @@ pub(super) fn district(catalogue: &Catalogue) -> Result<&District, Problem> {
     catalogue.district.as_ref().ok_or_else(Problem::not_ready)
 }
 
-/// Returns the sitting `id` if the token is for an attempt in it, or if the candidate is eligible for it.
+/// Returns the sitting `id` if the token is for an attempt in it, or if it covers the sitting and the candidate is
+/// eligible.
 pub(super) fn sitting_of<'a>(
     backend: &Backend,
     catalogue: &'a Catalogue,
@@ -249,6 +250,7 @@ pub(super) fn sitting_of<'a>(
     }
     let sitting = catalogue.sittings.get(&id);
     let theirs = sitting
+        .filter(|_| claims.covers(catalogue.original_of(id)))
         .filter(|sitting| eligibility::is_theirs(catalogue, backend.attempts().table(), sitting, candidate));
     theirs.ok_or_else(|| Problem::no_such_sitting(id))
 }

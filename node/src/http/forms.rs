@@ -26,7 +26,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     attempts::{
-        rules::AnswerRefusal,
+        rules::{AnswerRefusal, may_be_of_earlier_code},
         state::{AttemptState, RecordPosition},
         tokens::StartSecret,
     },
@@ -372,17 +372,37 @@ pub fn held_responses(
     state: &AttemptState,
     is_delivered: impl Fn(&RecordPosition) -> bool,
 ) -> Vec<HeldResponse> {
-    let shown = state.items.latest().map(|latest| {
-        let answer = state.answer_of(latest.item, latest.epoch, latest.seq);
+    let held = |item, epoch, seq, (response, marked), late| {
+        let answer = state.answer_of(item, epoch, seq);
         HeldResponse {
-            item: latest.item,
-            seq: latest.seq,
-            response: latest.response,
-            marked: latest.marked,
-            epoch: (latest.epoch != Epoch::UNPROVED).then_some(latest.epoch),
+            item,
+            seq,
+            response,
+            marked,
+            epoch: (epoch != Epoch::UNPROVED).then_some(epoch),
             delivered: answer.is_some_and(|answer| is_delivered(&answer.place)),
-            late: latest.late,
+            late,
         }
+    };
+    let shown = state.items.latest().filter_map(|latest| {
+        if !(latest.late && may_be_of_earlier_code(&state.merged, latest.epoch)) {
+            let content = (latest.response, latest.marked);
+            return Some(held(latest.item, latest.epoch, latest.seq, content, latest.late));
+        }
+        // The page would send the late answer again under its own token, so it gets the answer that counts.
+        let counts = state.items.get(latest.item)?.in_time?;
+        let given = counts.versions.into_iter().next()?.content;
+        let epoch = Epoch {
+            number: counts.epoch,
+            device: given.device,
+        };
+        Some(held(
+            latest.item,
+            epoch,
+            counts.seq,
+            (given.response, given.marked),
+            false,
+        ))
     });
     shown.collect()
 }

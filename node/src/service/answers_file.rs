@@ -81,8 +81,6 @@ pub enum ImportError {
 struct ImportContext<'a> {
     key: AttemptKey,
     outline: &'a Outline,
-    /// Whether the candidate has got a new access code since the sign-in of the file's last epoch.
-    is_code_replaced: bool,
 }
 
 fn opened(keys: &[Hash], file: &Bytes) -> Result<(AttemptKey, AnswersFile), AnswersFileError> {
@@ -136,14 +134,11 @@ impl Importer {
         let sitting = catalogue.sittings.get(&key.sitting);
         let paper = sitting.ok_or(ImportError::NoSitting(key.sitting))?.paper;
         let notice = catalogue.papers.get(&paper).ok_or(ImportError::NoPaper(paper))?;
-        let last_token = file.tokens.values().next_back();
-        let claims = last_token.and_then(|token| keys.claims(token).ok());
         let context = ImportContext {
             key,
             outline: &notice.outline,
-            is_code_replaced: claims.is_some_and(|claims| catalogue.is_code_replaced(&claims)),
         };
-        let stays = Stays::of(&file.tokens, keys, key, self.attempts.when().at);
+        let stays = Stays::of(&file.tokens, (keys, &catalogue), key, self.attempts.when().at);
         let mut imported = Imported::of(key, file.made_at);
         let applied = self.apply(&context, &file, &stays, &mut imported).await;
         // Record the import even after an error, because some responses may already have been saved.
@@ -222,12 +217,10 @@ impl Importer {
             return refused(&"the file does not say what was handed in (it has no digest)");
         };
         let epoch = match stays.latest() {
+            Ok(stay) if stay.replaced_in.is_some() => return refused(&NEW_CODE),
             Ok(stay) => stay.epoch,
             Err(fault) => return refused(&fault),
         };
-        if context.is_code_replaced {
-            return refused(&NEW_CODE);
-        }
         let key = context.key;
         let existing = self.attempts.table().slot(key);
         let was_handed_in = existing.read(|held| held.merged.submission().is_some());

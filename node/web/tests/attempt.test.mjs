@@ -468,6 +468,26 @@ test("what was given in a stay whose token has expired is told under the present
   assert.equal(attempt.answers.get(1).problem, null);
 });
 
+test("what waited in a stay whose access code was replaced is told under the present one, so that it counts", async () => {
+  const [disk, district] = [new Disk(), new District()];
+  const attempt = await page(disk, district);
+  district.isAway = true;
+  await attempt.respond(1, { choice: 2 }, false);
+  const sent = [];
+  district.refuse = (path, body, token) => {
+    if (path !== "attempt/responses") return false;
+    if (attempt.record.epoch.number === 1) return unreachable(1);
+    sent.push([token, body.responses[0].epoch]);
+    district.more = token === "t1" ? { acknowledged: [{ item: 1, seq: 1, state: "saved", late: true }] } : {};
+    return false;
+  };
+  Object.assign(district, { isAway: false, epoch: { number: 2, device: 11 } });
+  await attempt.start();
+  await until(() => attempt.rows.length === 0, "sent");
+  assert.deepEqual(sent.at(-1), ["t2", { number: 1, device: 11 }]);
+  assert.equal(attempt.answers.get(1).late, false);
+});
+
 test("what is kept of a rehearsal at the same address does not get into the exam", async () => {
   const disk = new Disk();
   const rehearsal = Object.assign(new District(), { deadline: 1_000, more: { file_key: "old" } });

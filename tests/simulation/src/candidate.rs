@@ -331,6 +331,7 @@ impl Browser {
                 epoch,
                 deadline: self.deadline,
                 stays: self.stays.clone(),
+                replaced_in: None,
             };
             return Some(RequestKind::Save { sender, answers });
         }

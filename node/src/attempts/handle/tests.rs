@@ -86,6 +86,7 @@ fn sender(epoch: Epoch) -> Sender {
         epoch,
         deadline: Instant(0),
         stays: Stays::default(),
+        replaced_in: None,
     }
 }
 

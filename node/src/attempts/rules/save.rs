@@ -14,8 +14,11 @@ use protocol::{
     token::Claims,
 };
 
-use super::is_closed_by_person;
-use crate::attempts::state::{AttemptState, RecordPosition};
+use super::{earlier_code, is_closed_by_person};
+use crate::{
+    attempts::state::{AttemptState, RecordPosition},
+    feed::Catalogue,
+};
 
 /// The device that sends responses, as its token proves.
 #[derive(Debug, Clone)]
@@ -26,6 +29,8 @@ pub struct Sender {
     pub deadline: Instant,
     /// The attempt's other epochs that the token proves.
     pub stays: Stays,
+    /// If the device's access code has been replaced, the latest epoch for which it shows a token.
+    pub replaced_in: Option<Epoch>,
 }
 
 /// One response as the device sent it.
@@ -112,7 +117,7 @@ pub struct Decision {
     /// One verdict for each response, in request order.
     pub verdicts: Vec<Verdict>,
     /// The events to log: one for each [`Verdict::Save`], in order, followed by those for responses refused as
-    /// [`AnswerRefusal::Overtaken`].
+    /// [`AnswerRefusal::Overtaken`], and by any note about a replaced access code.
     pub events: Vec<Event>,
     /// Whether the sender's epoch is still the attempt's latest. `false` once the attempt has moved to another device
     /// or node.
@@ -132,12 +137,15 @@ pub fn decide_answers(
 ) -> Decision {
     let deadline = state.merged.deadline().unwrap_or(sender.deadline);
     let is_over = state.merged.submission().is_some();
-    let late = is_over || (!state.merged.is_paused() && deadline::is_late(now, deadline));
-    let refusal = is_closed_by_person(&state.merged).then_some(SaveRefusal::Submitted);
-    Decision {
-        refusal,
-        ..judge_answers(state, outline, sender, late, requests)
+    let is_outdated = (sender.replaced_in.zip(state.merged.epoch())).is_some_and(|(last, own)| last < own);
+    let late = is_over || is_outdated || (!state.merged.is_paused() && deadline::is_late(now, deadline));
+    let mut decision = judge_answers(state, outline, sender, late, requests);
+    if is_outdated && !decision.events.is_empty() {
+        let note = earlier_code::note(&state.merged, sender.epoch);
+        decision.events.extend(note);
     }
+    decision.refusal = is_closed_by_person(&state.merged).then_some(SaveRefusal::Submitted);
+    decision
 }
 
 /// Judges each response as if the attempt were still writable. The caller decides whether the responses are `late`.
@@ -186,10 +194,11 @@ pub(super) fn judge_answers(
 }
 
 impl Sender {
-    pub fn of(claims: Claims, epoch: Epoch, deadline: Instant) -> Self {
+    pub fn of(claims: Claims, epoch: Epoch, deadline: Instant, catalogue: &Catalogue) -> Self {
         Self {
             epoch,
             deadline,
+            replaced_in: catalogue.is_code_replaced(&claims).then_some(epoch),
             stays: claims.stays,
         }
     }

@@ -109,6 +109,7 @@ mod tests {
             attempt: None,
             stays: Stays::default(),
             code: None,
+            only: None,
         }
     }
 

@@ -159,6 +159,7 @@ mod tests {
             attempt: None,
             stays: Stays::default(),
             code: None,
+            only: None,
         }
     }
 

@@ -6,7 +6,7 @@ use protocol::epoch::Epoch;
 
 use super::existing_submission_form;
 use crate::{
-    attempts::rules::is_closed_by_person,
+    attempts::{rules::is_closed_by_person, wall},
     http::{
         backend::Backend,
         extract::OnAttempt,
@@ -34,6 +34,7 @@ pub async fn attempt(
     let catalogue = backend.feed().catalogue();
     let sitting = catalogue.sittings.get(&token.attempt.sitting);
     let sits = token.stay().is_ok() && !is_closed_by_person(&state.merged);
+    let is_barred = sitting.is_some_and(|sitting| wall::is_barred(&catalogue, sitting, backend.when().at));
     Ok(Json(AttemptReply {
         sitting: token.attempt.sitting,
         epoch,
@@ -54,6 +55,7 @@ pub async fn attempt(
             .map(str::to_owned),
         board: BoardForm::of(catalogue.amendment(token.attempt.sitting), |notice| {
             sits && notice.concerns(&state.merged, catalogue.electives.get(&started.paper))
-        }),
+        })
+        .filter(|_| !is_barred),
     }))
 }

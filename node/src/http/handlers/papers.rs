@@ -37,11 +37,14 @@ pub async fn paper(
     };
     let table = backend.attempts().table();
     let mut sittings = catalogue.sittings.values();
-    let sitting = sittings.find(|one| one.paper == paper && is_theirs(&catalogue, table, one, candidate));
+    let sitting = sittings.find(|one| {
+        one.paper == paper
+            && claims.covers(catalogue.original_of(one.id))
+            && is_theirs(&catalogue, table, one, candidate)
+    });
     let found = sitting.zip(catalogue.papers.get(&paper));
     let (sitting, notice) = found.ok_or_else(|| Problem::no_paper(paper))?;
-    let now = backend.when().at;
-    if wall::test_of(&catalogue, sitting).is_some() && wall::has_board_day(&catalogue, now, now) {
+    if wall::is_barred(&catalogue, sitting, backend.when().at) {
         return Err(Problem::board_day());
     }
     not_withdrawn(&catalogue, paper)?;

@@ -72,12 +72,14 @@ where
         })
         .collect();
     let (key, stay) = (token.key(), token.stay()?);
-    let is_code_replaced = catalogue.is_code_replaced(&token.claims);
-    let sender = Sender::of(token.claims, stay, token.attempt.deadline);
+    let sender = Sender::of(token.claims, stay, token.attempt.deadline, &catalogue);
     let mut saved = backend.attempts().save(key, outline, &sender, &requests).await?;
+    // Under a replaced code, answers can be late without coming after the end. They have a note of their own.
+    if sender.replaced_in.is_none() || saved.is_epoch_current {
+        note_late(backend, key, &given, &saved, &requests).await;
+    }
     // The page then reads the attempt back at once, and learns that its sign-in has ended.
-    saved.is_epoch_current &= !is_code_replaced;
-    note_late(backend, key, &given, &saved, &requests).await;
+    saved.is_epoch_current &= sender.replaced_in.is_none();
     respond(backend, &requests, saved, catalogue.stopped(sitting), headers)
 }
 

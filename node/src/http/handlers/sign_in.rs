@@ -9,7 +9,7 @@ use protocol::{
     epoch::Stays,
     feed::District,
     hash::Hash,
-    ids::{AttemptKey, CandidateId, DeviceTag, DistrictId},
+    ids::{AttemptKey, CandidateId, DeviceTag, DistrictId, SittingId},
     roster::{Candidate, access_code_hash, is_access_code, normal_access_code},
     sitting::Sitting,
     time::Instant,
@@ -51,7 +51,7 @@ pub async fn sign_in(
 ) -> Result<Json<SignInReply>, Problem> {
     let catalogue = backend.feed().catalogue();
     let district = district(&catalogue)?;
-    let candidate = authenticate(&backend, &catalogue, district, address, &form).await?;
+    let (candidate, only) = authenticate(&backend, &catalogue, district, address, &form).await?;
     // Generate a new device tag at each sign-in. An id stored by the page could have been copied to other computers
     // with a disk image.
     let device = DeviceTag(rand::random());
@@ -62,10 +62,6 @@ pub async fn sign_in(
     {
         return Err(Problem::board_day());
     }
-    if backend.limiter().is_sign_in_noted(candidate.id) {
-        let keys = current_attempts(&backend, &catalogue, candidate, now);
-        backend.attempts().signed_in(&keys, device).await?;
-    }
     let claims = Claims {
         candidate: candidate.id,
         district: candidate.district,
@@ -74,9 +70,15 @@ pub async fn sign_in(
         attempt: None,
         stays: Stays::default(),
         code: catalogue.code(candidate.id),
+        only,
     };
+    if backend.limiter().is_sign_in_noted(candidate.id) {
+        let mut keys = current_attempts(&backend, &catalogue, candidate, now);
+        keys.retain(|key| claims.covers(catalogue.original_of(key.sitting)));
+        backend.attempts().signed_in(&keys, device).await?;
+    }
     let photo = has_photo(&backend, candidate.id).await;
-    let lobby = Lobby::of(&backend, &catalogue, candidate, now);
+    let lobby = Lobby::of(&backend, &catalogue, candidate, &claims, now);
     Ok(Json(SignInReply {
         token: backend.token(district, &claims)?,
         device,
@@ -90,28 +92,32 @@ pub async fn sign_in(
 
 /// Authenticates a candidate by number and access code. The code is checked before any rate limit, so that other
 /// people's wrong codes cannot lock a candidate out. An unknown number is treated like a wrong code, so that valid
-/// numbers cannot be enumerated.
+/// numbers cannot be enumerated. For a spare code, it also returns the sitting to which the sign-in is limited.
 async fn authenticate<'a>(
     backend: &Backend,
     catalogue: &'a Catalogue,
     district: &District,
     address: IpAddr,
     form: &SignInForm,
-) -> Result<&'a Candidate, Problem> {
+) -> Result<(&'a Candidate, Option<SittingId>), Problem> {
     let known = eligibility::candidate(catalogue, backend.attempts().table(), form.candidate);
     let (one, typed) = (known.unwrap_or(&NOBODY), &form.access_code);
     // Code hashes are rehashed for the site if the candidate is registered for an exam, but not for a drill or in
     // lists that an earlier release stored. Check both ways, so that the timing reveals nothing.
     let is_entrant =
         (catalogue.site.as_ref()).is_some_and(|site| site.is_access_code(&district.code_key, one, typed));
-    let is_right = (is_access_code(&district.code_key, one, typed) | is_entrant)
-        || spare_code::redeem(backend.attempts(), catalogue, form.candidate, &form.access_code).await?;
-    let Some(candidate) = known.filter(|_| is_right) else {
+    let is_own_code = is_access_code(&district.code_key, one, typed) | is_entrant;
+    let only = if is_own_code {
+        None
+    } else {
+        spare_code::redeem(backend.attempts(), catalogue, form.candidate, typed).await?
+    };
+    let Some(candidate) = known.filter(|_| is_own_code || only.is_some()) else {
         backend.limiter().wrong_code(address, form.candidate)?;
         return Err(refusal(backend, catalogue, district, form).await);
     };
     backend.limiter().sign_in_from(address)?;
-    Ok(candidate)
+    Ok((candidate, only))
 }
 
 /// Builds the refusal of a sign-in. It first asks the centre whether the candidate is seated elsewhere, because they

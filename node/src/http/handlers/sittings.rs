@@ -18,10 +18,11 @@ use protocol::{
     roster::Candidate,
     sitting::Sitting,
     time::Instant,
+    token::Claims,
 };
 
 use crate::{
-    attempts::{eligibility::is_theirs, placement::Placement, state::AttemptState},
+    attempts::{eligibility::is_theirs, placement::Placement, state::AttemptState, wall},
     disk_work::disk_work,
     feed::{Catalogue, Listing},
     http::{
@@ -70,7 +71,7 @@ pub async fn sittings(
     let catalogue = backend.feed().catalogue();
     let candidate = candidate(&backend, &catalogue, &claims)?;
     let when = backend.when();
-    let lobby = Lobby::of(&backend, &catalogue, candidate, when.at);
+    let lobby = Lobby::of(&backend, &catalogue, candidate, &claims, when.at);
     let tag = lobby.tag(&catalogue);
     let mut response = if is_unchanged(&headers, &tag) {
         let number = |number: i64| HeaderValue::from(number);
@@ -106,16 +107,20 @@ pub(super) async fn has_photo(backend: &Backend, candidate: CandidateId) -> bool
 // === impl Lobby ===
 
 impl<'a> Lobby<'a> {
-    /// Collects the sittings that `candidate` may see at `now`.
+    /// Collects the sittings that `candidate` may see at `now` with a token that has `claims`.
     pub(super) fn of(
         backend: &Backend,
         catalogue: &'a Catalogue,
         candidate: &'a Candidate,
+        claims: &Claims,
         now: Instant,
     ) -> Self {
         let sittings = catalogue.sittings.values();
-        let theirs =
-            sittings.filter(|sitting| is_theirs(catalogue, backend.attempts().table(), sitting, candidate));
+        let theirs = sittings.filter(|sitting| {
+            claims.covers(catalogue.original_of(sitting.id))
+                && is_theirs(catalogue, backend.attempts().table(), sitting, candidate)
+                && !wall::is_barred(catalogue, sitting, now)
+        });
         let mut sittings: Vec<LobbyEntry<'a>> = theirs
             .map(|sitting| LobbyEntry::of(backend, catalogue, sitting, candidate, now))
             .collect();
@@ -217,6 +222,7 @@ impl<'a> LobbyEntry<'a> {
             state: match state {
                 SittingState::Submitted => SittingState::Submitted,
                 _ if is_withdrawn => SittingState::Withdrawn,
+                SittingState::Open if catalogue.is_closed_test(sitting.id) => SittingState::Closed,
                 other => other,
             },
             deadline,

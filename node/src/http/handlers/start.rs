@@ -53,10 +53,7 @@ pub async fn start(
     let candidate = candidate(&backend, &catalogue, &bearer)?;
     let sitting = sitting_of(&backend, &catalogue, SittingId(id), candidate, &bearer)?;
     let (notice, district) = (notice(&catalogue, sitting)?, district(&catalogue)?);
-    let key = AttemptKey {
-        sitting: sitting.id,
-        candidate: candidate.id,
-    };
+    let key = key_of(sitting, candidate);
     not_stopped(&backend, &catalogue, sitting, key)?;
     let Device { claims, stay } = device(&catalogue, key, &bearer, &form)?;
     not_on_board_day(&backend, &catalogue, sitting, candidate, stay)?;
@@ -94,6 +91,7 @@ pub async fn start(
     let token = Claims {
         expires: backend.token_expires(now, Some(deadline)),
         code: bearer.code,
+        only: bearer.only,
         ..claims.started(claim(&state, epoch, deadline, offered), &state.merged.epochs)
     };
     let answer = StartReply {
@@ -118,6 +116,13 @@ pub async fn start(
     };
     let sits = sees_questions(&state, token.device, stay);
     Ok(Json(if sits { answer } else { receipt_only(answer) }))
+}
+
+fn key_of(sitting: &Sitting, candidate: &Candidate) -> AttemptKey {
+    AttemptKey {
+        sitting: sitting.id,
+        candidate: candidate.id,
+    }
 }
 
 /// Describes the client's computer for the lockdown check (Safe Exam Browser or boot stick). Returns `None` for a
@@ -199,10 +204,7 @@ fn not_on_board_day(
         return Ok(());
     }
     let (now, listed) = (backend.when().at, catalogue.listing(sitting, candidate).candidate);
-    let key = AttemptKey {
-        sitting: sitting.id,
-        candidate: candidate.id,
-    };
+    let key = key_of(sitting, candidate);
     let until = if stay.is_some() || backend.attempts().table().has_begun(key) {
         now
     } else {
@@ -215,14 +217,17 @@ fn not_on_board_day(
     Ok(())
 }
 
-/// Checks that a new attempt may begin: the time is confirmed, this node need not first catch up with a peer, and the
-/// candidate has no other exam open.
+/// Checks that a new attempt may begin: its test is not closed, the time is confirmed, this node need not first catch
+/// up with a peer, and the candidate has no other exam open.
 fn may_begin(
     backend: &Backend,
     catalogue: &Catalogue,
     candidate: &Candidate,
     key: AttemptKey,
 ) -> Result<(), Problem> {
+    if catalogue.is_closed_test(key.sitting) && !backend.attempts().table().has_begun(key) {
+        return Err(StartRefusal::Closed.into());
+    }
     time_is_known(backend, key)?;
     peers_are_known(backend, catalogue, key)?;
     other_open(backend, catalogue, candidate, key.sitting)

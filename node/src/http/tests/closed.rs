@@ -5,7 +5,8 @@ use std::{net::Ipv4Addr, time::Duration};
 use axum::response::IntoResponse;
 use protocol::{
     amendment::{Amendment, BoardTime, SittingAmendment},
-    feed::{Document, Reopening, Withdrawal},
+    exam::ExamId,
+    feed::{Document, Reopening, TestNotice, Withdrawal},
     hall::{Day, EntryId, Hall},
     hash::Hash,
     ids::GrantId,
@@ -13,7 +14,7 @@ use protocol::{
 };
 use serde_json::{Value, json};
 
-use super::node::{HOUR_MS, KEY, Node, OPENS, paper, token_of};
+use super::node::{EXAM, HOUR_MS, KEY, Node, OPENS, paper, token_of};
 use crate::{
     attempts::{amended, ordered},
     service::{Caller, Error, ExtendForm, Invigilator, ReopenForm, Service},
@@ -88,6 +89,26 @@ async fn the_operator_neither_reopens_nor_extends_a_closed_exam() {
     }
     assert_eq!(standing(&node), before);
     drop(service);
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn nobody_begins_a_closed_test_whose_withdrawal_a_restore_has_lost() {
+    let directory = tempfile::tempdir().unwrap();
+    let node = Node::open(&directory).await;
+    node.receive(Document::Test(
+        ExamId::of(EXAM),
+        TestNotice::new(true, false, None),
+    ));
+    node.close_exam();
+    let token = node.signed_in().await;
+    assert_eq!(
+        node.get("sittings", &token).await.ok()["sittings"][0]["state"],
+        "closed"
+    );
+    let refused = node.post("sittings/1/start", &token, &json!({})).await;
+    assert_eq!(refused.problem(409), "closed");
+    assert!(!node.attempts.table().has_begun(KEY));
     node.stop().await;
 }
 

@@ -3,6 +3,8 @@
 use protocol::{
     exam::{EntrantsPage, ExamId},
     feed::{Document, FeedEntry},
+    ids::ItemNo,
+    merge::LatePolicy,
     roster::access_code_hash,
     token::Claims,
 };
@@ -12,7 +14,12 @@ use super::{
     answers_file::{file, handed_in, import, sealed, three},
     node::{Answer, CANDIDATE, EXAM, KEY, Node, token_of},
 };
-use crate::{attempts::tokens, http::backend::token_keys, service::answers_file::HandedIn};
+use crate::{
+    attempts::{state::AttemptState, tokens},
+    feed::Feed,
+    http::backend::token_keys,
+    service::answers_file::HandedIn,
+};
 
 const NEW_CODE: &str = "RQPNMLKJHGFEDCBA";
 const START: &str = "sittings/1/start";
@@ -93,6 +100,45 @@ async fn an_older_attempt_token_and_its_file_only_deliver_answers() {
 }
 
 #[tokio::test]
+async fn once_the_candidate_has_gone_on_what_an_older_token_sends_is_kept_as_late() {
+    let directory = tempfile::tempdir().unwrap();
+    let node = Node::open(&directory).await;
+    let started = node.start_at(77).await;
+    let old = token_of(&started);
+    choose(&node, &old, 50, 2).await;
+    give_code(&node, NEW_CODE);
+    let (signed_in, proof) = (signed_in_anew(&node).await, json!({ "proof": old }));
+    let new = token_of(&node.post(START, &signed_in, &proof).await.ok());
+
+    assert_eq!(choose(&node, &old, 99, 3).await["acknowledged"][0]["late"], true);
+    import(&node, sealed(&started, &file(&started, three())))
+        .await
+        .unwrap();
+    let stored = || node.attempts.table().slot(KEY).read(AttemptState::unpack);
+    let first = |policy| json!(stored().counting(policy).response(ItemNo(1)));
+    assert_eq!(first(LatePolicy::InTimeOnly), json!({ "choice": 2 }));
+    assert_eq!(first(LatePolicy::CountLate), json!({ "choice": 3 }));
+    let counts =
+        [LatePolicy::InTimeOnly, LatePolicy::CountLate].map(|policy| stored().responses(policy).count());
+    assert!(counts[0] == 1 && counts[1] > 1, "{counts:?}");
+
+    // The page is told only what counts, because it would send a late answer again.
+    let told = node.get("attempt", &new).await.ok();
+    let [only] = &told["responses"].as_array().unwrap()[..] else {
+        panic!("{told}");
+    };
+    assert_eq!((&only["seq"], &only["late"]), (&json!(50), &json!(false)));
+
+    // An answer that was really waiting on the candidate's device counts when the new token vouches for it.
+    let waiting = json!({ "item": 1, "seq": 99, "response": { "choice": 3 }, "epoch": started["epoch"] });
+    node.post("attempt/responses", &new, &json!({ "responses": [waiting] }))
+        .await
+        .ok();
+    assert_eq!(first(LatePolicy::InTimeOnly), json!({ "choice": 3 }));
+    node.stop().await;
+}
+
+#[tokio::test]
 async fn a_node_that_hears_of_the_code_later_than_its_peer_accepts_the_new_token() {
     let directories = [(); 2].map(|()| tempfile::tempdir().unwrap());
     let (first, second) = (
@@ -128,6 +174,10 @@ async fn a_new_code_from_a_restored_centre_ends_a_sign_in_of_a_higher_revision()
     assert_eq!(node.feed.catalogue().revision, revision);
     assert_ended(&node.post(START, &old, &json!({})).await);
     node.stop().await;
+
+    let restarted = Feed::open(directory.path()).unwrap().catalogue();
+    let claims = token_keys(&restarted).unwrap().claims(&old).unwrap();
+    assert!(restarted.is_code_replaced(&claims));
 }
 
 #[tokio::test]

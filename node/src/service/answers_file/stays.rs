@@ -5,9 +5,12 @@ use std::collections::BTreeMap;
 
 use protocol::{ids::AttemptKey, time::Instant};
 
-use crate::attempts::{
-    rules::Sender,
-    tokens::{self, Keys, TokenError},
+use crate::{
+    attempts::{
+        rules::Sender,
+        tokens::{self, Keys, TokenError},
+    },
+    feed::Catalogue,
 };
 
 /// The reason why a file's tokens do not authenticate the responses of an epoch. The number in a variant is the
@@ -32,14 +35,24 @@ impl Stays {
     /// Validates the tokens of a file that was sealed for `attempt`.
     pub(super) fn of(
         tokens: &BTreeMap<u16, String>,
-        keys: Keys<'_>,
+        (keys, catalogue): (Keys<'_>, &Catalogue),
         attempt: AttemptKey,
         now: Instant,
     ) -> Self {
         let stays = tokens
             .iter()
-            .map(|(number, token)| (*number, stay(*number, token, keys, attempt, now)));
-        Self(stays.collect())
+            .map(|(number, token)| (*number, stay(*number, token, (keys, catalogue), attempt, now)));
+        let mut stays: BTreeMap<_, _> = stays.collect();
+        // One device made the file, so its latest token shows whether it has gone on with the code in force.
+        let replaced_in = stays
+            .values()
+            .flatten()
+            .next_back()
+            .and_then(|last| last.replaced_in);
+        for sender in stays.values_mut().flatten() {
+            sender.replaced_in = replaced_in;
+        }
+        Self(stays)
     }
 
     /// Returns the sender that the token of epoch `number` authenticates.
@@ -61,7 +74,7 @@ impl Stays {
 fn stay(
     number: u16,
     token: &str,
-    keys: Keys<'_>,
+    (keys, catalogue): (Keys<'_>, &Catalogue),
     attempt: AttemptKey,
     now: Instant,
 ) -> Result<Sender, StayFault> {
@@ -78,5 +91,5 @@ fn stay(
         of == attempt && claim.epoch.number == number && claim.epoch.device == claims.device
     });
     let claim = claim.ok_or(StayFault::Foreign(number))?;
-    Ok(Sender::of(claims, claim.epoch, claim.deadline))
+    Ok(Sender::of(claims, claim.epoch, claim.deadline, catalogue))
 }

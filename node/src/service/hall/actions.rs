@@ -144,7 +144,7 @@ impl Service {
         })
     }
 
-    /// Issues a spare code that signs the candidate in once, within 15 minutes.
+    /// Issues a spare code that signs the candidate in once, within 15 minutes, and only for this sitting.
     pub async fn give_code(&self, who: &Invigilator, key: AttemptKey) -> Result<String, Error> {
         self.admit_entry(who, key.sitting, &[key.candidate])?;
         let district_key = district_key(&self.deps.feed.catalogue())?;

@@ -160,7 +160,9 @@ export class Sender {
     this.underWay = new Set(rows.map((row) => row.seq));
     let isStale = false;
     try {
-      isStale = await this.#settle(rows, await this.#save(rows));
+      const told = await this.#save(rows);
+      if (this.#isLateByToken(rows, told)) await this.#tellAnew(rows);
+      else isStale = await this.#settle(rows, told);
       this.#attempt.heartbeat.heard("save");
       this.#batchMax = Math.min(BATCH_MAX, this.#batchMax * 2);
     } catch (error) {
@@ -173,6 +175,17 @@ export class Sender {
       // After a new access code, all that waits is delivered before the sign-in ends.
       if (!isCodeReplaced(problem) || this.#attempt.rows.length === 0) throw problem;
     });
+  }
+
+  /**
+   * Whether rows of an earlier stay were called late although there is time. That stay's access code has then been replaced.
+   * @param {Row[]} rows
+   * @param {Parameters<typeof settle>[2]} told
+   */
+  #isLateByToken([{ epoch }], { acknowledged = [] }) {
+    const { record, isOver, isSubmitted } = this.#attempt;
+    const hasLaterToken = epoch < record.epoch.number && tokenOf(record) !== undefined;
+    return hasLaterToken && !isOver && !isSubmitted && acknowledged.some(({ late }) => late);
   }
 
   /** @param {Row[]} rows */
@@ -220,7 +233,7 @@ export class Sender {
   }
 
   /**
-   * The token of an earlier stay has expired: what was given in it is told under the present one, and keeps its place.
+   * The token of an earlier stay has expired or has an old code: what was given in it is told under the present one, and keeps its place.
    * @param {Row[]} rows
    */
   #tellAnew(rows) {

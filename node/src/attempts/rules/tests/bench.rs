@@ -180,6 +180,7 @@ pub(super) fn sender(epoch: Epoch) -> Sender {
         epoch,
         deadline: OPENS,
         stays: Stays::default(),
+        replaced_in: None,
     }
 }
 

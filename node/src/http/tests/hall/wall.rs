@@ -103,6 +103,39 @@ async fn a_tests_code_reaches_only_its_own_people_and_no_other_code_does() {
 }
 
 #[tokio::test]
+async fn a_spare_code_opens_only_the_sitting_for_which_it_was_given() {
+    let school = School::with_tests().await;
+    let node = &school.node;
+    let person = node.feed.catalogue().person(CandidateId(11)).unwrap().clone();
+    let page = EntrantsPage::new(ExamId::of("test-b"), 0, vec![entrant(person)]);
+    node.receive(Document::Entrants(page));
+    let hall = school.sign_in_to(&test_hall("test-a"), today(), 0).await.unwrap();
+    let who = school.who(&hall, new_id());
+    let code = school.service.give_code(&who, key(11, 11)).await.unwrap();
+    let signed_in = node.sign_in(11, &code).await.ok();
+    assert_eq!(columns(&signed_in["sittings"], &["id"]), json!([[11]]));
+    let other = node.attempts.table().get(key(12, 11));
+    assert!(other.is_none_or(|slot| slot.read(|state| state.merged.signed_in.is_none())));
+
+    let spare = token_of(&signed_in);
+    let begun = token_of(&node.post("sittings/11/start", &spare, &json!({})).await.ok());
+    for token in [&spare, &begun] {
+        let lobby = node.get("sittings", token).await.ok();
+        assert_eq!(columns(&lobby["sittings"], &["id"]), json!([[11]]));
+        let refused = node.post("sittings/12/start", token, &json!({})).await;
+        refused.problem(404);
+    }
+
+    // With her own code she has both tests again, also on the device that began with the spare code.
+    let own = token_of(&node.sign_in(11, CODE).await.ok());
+    let proof = json!({ "proof": begun });
+    let own = token_of(&node.post("sittings/11/start", &own, &proof).await.ok());
+    let lobby = node.get("sittings", &own).await.ok();
+    assert_eq!(columns(&lobby["sittings"], &["id"]), json!([[11], [12]]));
+    school.stop().await;
+}
+
+#[tokio::test]
 async fn a_tests_code_does_nothing_for_the_whole_node() {
     let school = School::with_tests().await;
     let token = school.sign_in_to(&test_hall("test-a"), today(), 0).await.unwrap();
@@ -162,6 +195,7 @@ async fn no_test_is_served_on_the_boards_day_or_runs_into_it() {
     ] {
         assert_eq!(refused.problem(409), "board-day");
     }
+    assert_eq!(node.get("sittings", &late).await.ok()["sittings"], json!([]));
     let removed = EntrantsPage::new(ExamId::of("test-a"), 0, Vec::new());
     node.receive(Document::Entrants(removed));
     assert_eq!(node.sign_in(11, CODE).await.problem(409), "board-day");

@@ -2,8 +2,6 @@
 //!
 //! Staff can read a released paper, and one officer can plan sittings on it until then. So the preview never chooses
 //! among a paper's sittings, and is computed again for the second officer.
-//!
-//! Known gap: after a dealing of shares, one officer can still move the paper's sittings or add one.
 
 mod changes;
 mod sittings;

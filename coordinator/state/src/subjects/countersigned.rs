@@ -138,6 +138,10 @@ impl State {
                 why = Some(format!(
                     "one officer got all shares of paper {paper}, so planning it takes two officers"
                 ));
+            } else if self.is_fixed_by_dealing(paper) {
+                why = Some(format!(
+                    "the key of paper {paper} was dealt in shares, so planning it takes two officers"
+                ));
             } else if is_planned && has_left {
                 why = Some(format!(
                     "the release of paper {paper} is approved, so a further sitting takes two officers"

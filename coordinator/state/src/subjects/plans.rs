@@ -78,6 +78,12 @@ impl State {
                     self.approvers_in(held.exam())
                 ));
             }
+            if self.is_fixed_by_dealing(paper) {
+                return refused(format!(
+                    "the key of paper {paper} was dealt in shares; {} can move or cancel it",
+                    self.approvers_in(held.exam())
+                ));
+            }
             if self.schedule(paper).is_some() {
                 return refused(format!(
                     "the release of paper {paper} is scheduled; take that back first, or move the sitting"

@@ -32,6 +32,9 @@ use crate::{
     storage::{any_table::tables, table::Table},
 };
 
+/// The level from which a dealing fixes a paper's sittings, as a release does.
+const FIXED_SITTINGS_LEVEL: u16 = 13;
+
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ShareCommand {
@@ -131,6 +134,11 @@ impl State {
     /// Returns the latest assignment of a paper's key shares, which are the ones that can be fetched now.
     pub fn dealing(&self, paper: PaperRef) -> Option<&Dealing> {
         self.subjects.shares.papers.get(&paper)?.dealing.as_ref()
+    }
+
+    /// Whether one officer may no longer plan or change a sitting on this paper, because two have dealt its key.
+    pub(crate) fn is_fixed_by_dealing(&self, paper: PaperRef) -> bool {
+        self.level() >= FIXED_SITTINGS_LEVEL && self.dealing(paper).is_some()
     }
 
     pub fn dealings(&self) -> impl Iterator<Item = (PaperRef, &Dealing)> {

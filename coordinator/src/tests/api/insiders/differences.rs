@@ -119,13 +119,19 @@ async fn a_swap_of_names_stands_before_300_routine_changes_and_is_signed_without
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn codes_times_and_details_are_kept_also_when_undone_or_when_the_sitting_has_moved() {
+async fn after_a_dealing_the_sittings_are_fixed_and_other_changes_are_kept_also_when_undone() {
     let board = opened_by_shares(&[1, 2, 3]).await;
     assert_eq!(shown(&board).await, [""; 0]);
-    // A node without a line would still go by the old time.
     let tomorrow = Board::now() + 86_400_000;
     let moved = json!({ "opens": tomorrow, "closes": tomorrow + 7_200_000 });
-    board.post("asha", "sittings/1/replan", moved).await.unwrap();
+    refused(
+        board.post("asha", "sittings/1/replan", moved).await,
+        "was dealt in shares",
+    );
+    refused(
+        board.plan("asha", "1v1", "Scribes", 600..660).await,
+        "awaits-approval",
+    );
     for id in [1, 3] {
         replace_code(&board, id).await.unwrap();
     }
@@ -151,13 +157,8 @@ async fn codes_times_and_details_are_kept_also_when_undone_or_when_the_sitting_h
             .record(node, (1, 2), entry(1, Act::Reseated { seat: "9".into() }))
             .await;
     }
-    let mut lines = shown(&board).await;
-    assert!(
-        lines.remove(3).starts_with("Exam sitting 1, opens: "),
-        "{lines:?}"
-    );
     assert_eq!(
-        lines,
+        shown(&board).await,
         [
             "AfterStart 2, extra minutes an hour: 0 → 0.06, by officer asha",
             "AfterStart 2, extra minutes an hour: 0.06 → 0, by officer asha",

@@ -86,11 +86,6 @@ async fn change(board: &Board, rng: &mut StdRng) {
         12 if board.read(|state| state.has_begun(SittingId(1), CandidateId(id))) => {
             board.answer_again(1, id, RIGHT).await;
         }
-        // This touches everybody, so it is rare.
-        _ if value <= 200 => {
-            let body = json!({ "duration_ms": 1_800_000 + value * 1000 });
-            post("sittings/1/replan", body).await;
-        }
         _ => post("exams/tet", json!({ "title": format!("TET {value}") })).await,
     }
 }

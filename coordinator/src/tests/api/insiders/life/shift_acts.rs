@@ -65,8 +65,11 @@ impl World {
 
     pub(super) async fn plan_empty(&mut self) -> Option<()> {
         let paper = self.coming_shifts().pop()?.paper;
-        // After an approved release, a further sitting would take two officers.
-        (!self.is_release_approved(&paper)).then_some(())?;
+        // After an approved release or a dealing, a further sitting would take two officers.
+        let is_dealt = self
+            .board
+            .read(|state| state.dealing(paper.parse().unwrap()).is_some());
+        (!is_dealt && !self.is_release_approved(&paper)).then_some(())?;
         self.plan_sitting(
             paper,
             self.now() + 2 * MINUTE,

@@ -3,7 +3,7 @@
 //!
 //! Commands that assign a seat or a time keep two invariants, with extra time included: nobody sits two exams at once,
 //! and no seat has two people at once. A late start or more time on the day can break them, because a clash must never
-//! block those changes. Resits are checked less strictly: see `clashes`.
+//! block those changes. Planning a resit checks no seats: see `resit_seats`.
 
 mod cards;
 mod clashes;
@@ -15,6 +15,7 @@ mod index;
 mod namesakes;
 mod pages;
 mod registrations;
+mod resit_seats;
 mod timetable;
 
 use std::ops::Bound;

@@ -4,6 +4,8 @@
 mod concerned;
 mod identity;
 
+use std::collections::BTreeSet;
+
 use exams::{Patch, Registration};
 use import::spreadsheet;
 use ops_api::{
@@ -111,6 +113,13 @@ impl<'a> Checker<'a> {
         Ok(accepted)
     }
 
+    fn seat_holders(&self, id: CandidateId, new: &Registration) -> BTreeSet<(ExamId, CandidateId)> {
+        let (state, timetable, key) = (self.state, &self.timetable, (self.exam, id));
+        let around_resits = state.seat_holders_around_resits(timetable, key, new, self.now);
+        let all = state.seat_holders(timetable, key, new).into_iter();
+        all.chain(around_resits).collect()
+    }
+
     /// Returns the entry's candidate number, or `None` for a new person, who gets a number later.
     fn number_of(&self, entry: &RegistrationEntry) -> Result<Option<CandidateId>, Fault> {
         let (number, application) = (entry.number, entry.patch.application.as_deref());
@@ -145,14 +154,14 @@ impl<'a> Checker<'a> {
         let other_name = self.check_person(id, held, &new, source)?;
         let is_moved = held.is_none_or(|held| new.may_clash_unlike(held));
         let is_removed = row.is_some_and(|row| row.removed.is_some());
-        let mut holders = Vec::new();
+        let mut holders = BTreeSet::new();
         if is_moved && !is_removed {
             let fits = match number {
                 Some(_) => state.check_time(timetable, key, &new),
                 None => state.check_time_naming(timetable, key, &new, "this candidate"),
             };
             fits.map_err(|why| ("", why.to_string()))?;
-            holders = state.seat_holders(timetable, key, &new);
+            holders = self.seat_holders(id, &new);
         }
         let replaces_code = held_code.zip(code_hash).is_some_and(|(old, new)| old != new);
         let concerned = held

@@ -3,7 +3,7 @@
 
 use exams::{Patch, Registration};
 use ops_api::prepare::registrations::{CorrectRegistration, Corrected, Correction, RegistrationEntry};
-use protocol::{exam::ExamId, ids::CandidateId};
+use protocol::{exam::ExamId, ids::CandidateId, time::Instant};
 use state::{Rejection, State, exam::Exam, examiners::ExaminerId};
 
 use super::{
@@ -58,7 +58,7 @@ pub(super) async fn correct_in_exams(
         if let (Some((of, holder)), Some(seat)) = (checked.seat_holders.first(), &checked.seat) {
             let free = service
                 .centre
-                .read(|state| free_seats(state, (exam.id(), id), &new));
+                .read(|state| free_seats(state, (exam.id(), id), &new, service.now()));
             return Err(ServiceError::conflict(format!(
                 "candidate {holder} of exam {of} has {seat} at that time, extra time counted; give another seat{free}"
             )));
@@ -127,7 +127,7 @@ fn check_examiner(state: &State, examiner: ExaminerId, asked: &Correction) -> Re
 
 /// Returns a hint such as `, such as 38 or 39` with the hall's highest free seat numbers, where its spare computers
 /// are. It is empty if no free seat is known.
-fn free_seats(state: &State, key: (ExamId, CandidateId), one: &Registration) -> String {
+fn free_seats(state: &State, key: (ExamId, CandidateId), one: &Registration, now: Instant) -> String {
     let venue = one
         .district
         .and_then(|district| state.venue(district, &one.seat.hall.centre));
@@ -138,6 +138,9 @@ fn free_seats(state: &State, key: (ExamId, CandidateId), one: &Registration) -> 
     let is_free = |label: &String| {
         moved.seat.label.clone_from(label);
         state.seat_holders(&timetable, key, &moved).is_empty()
+            && state
+                .seat_holders_around_resits(&timetable, key, &moved, now)
+                .is_empty()
     };
     let free: Vec<String> = (1..=seats)
         .rev()

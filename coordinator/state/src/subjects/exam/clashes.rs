@@ -1,9 +1,6 @@
 //! Enforces that nobody sits two exams at once and that no seat has two people at once, with extra time included. A
 //! registration has only one seat. For a resit's candidate that is the resit's seat, which somebody else may have used
-//! in the original sitting.
-//!
-//! Known gap: a new seat for a resit's candidate is checked only at the resit's time, even while the candidate's
-//! original sitting still runs.
+//! in the original sitting. `resit_seats` has the further checks that a newly given seat gets.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -26,7 +23,7 @@ use crate::{
 };
 
 /// A registration with its exam and candidate number.
-type Keyed<'a> = ((ExamId, CandidateId), &'a Registration);
+pub(super) type Keyed<'a> = ((ExamId, CandidateId), &'a Registration);
 
 /// The candidates who were in their exam's only sitting by default. They must be assigned to it explicitly when a
 /// second sitting is planned.
@@ -69,16 +66,25 @@ impl State {
         (key, one): Keyed<'_>,
         (other_key, other): Keyed<'_>,
     ) -> bool {
-        let theirs = self.resit_stay(timetable, other_key, other);
         match self.resit_stay(timetable, key, one) {
-            Some(own) => theirs
+            Some(own) => self
+                .resit_stay(timetable, other_key, other)
                 .or_else(|| timetable.stay(other_key.0, other))
                 .is_some_and(|theirs| own.overlaps(theirs)),
-            None => {
-                timetable.at_once((key.0, one), (other_key.0, other))
-                    && !(theirs.is_some() && self.has_left_seat(timetable, (other_key, other)))
-            }
+            None => self.share_regular_time(timetable, (key, one), (other_key, other)),
         }
+    }
+
+    /// Whether `other` needs their present seat in their regular sitting while `one` is in theirs.
+    pub(super) fn share_regular_time(
+        &self,
+        timetable: &Timetable,
+        (key, one): Keyed<'_>,
+        (other_key, other): Keyed<'_>,
+    ) -> bool {
+        timetable.at_once((key.0, one), (other_key.0, other))
+            && !(self.resit_stay(timetable, other_key, other).is_some()
+                && self.has_left_seat(timetable, (other_key, other)))
     }
 
     /// Whether a candidate's current seat differs from the seat that they had in their regular sitting, before any
@@ -271,17 +277,25 @@ impl State {
             let new = earlier.iter().filter(|(holder, other)| {
                 self.need_seat_at_once(timetable, ((exam, id), one), ((exam, *holder), other))
             });
-            if let Some((of, holder)) = stored.chain(new.map(|(holder, _)| (exam, *holder))).next() {
-                return Err(Rejection::NotPossible(format!(
-                    "candidate {id} of exam {} and candidate {holder} of exam {} would both have {} at one time, extra time counted; give one of them another seat or time",
-                    self.exam_name(exam),
-                    self.exam_name(of),
-                    seat_in_words(&one.seat),
-                )));
+            if let Some(holder) = stored.chain(new.map(|(holder, _)| (exam, *holder))).next() {
+                return Err(self.seat_clash(((exam, id), one), holder));
             }
             earlier.push((id, one));
         }
         Ok(())
+    }
+
+    pub(super) fn seat_clash(
+        &self,
+        ((exam, id), one): Keyed<'_>,
+        (of, holder): (ExamId, CandidateId),
+    ) -> Rejection {
+        Rejection::NotPossible(format!(
+            "candidate {id} of exam {} and candidate {holder} of exam {} would both have {} at one time, extra time counted; give one of them another seat or time",
+            self.exam_name(exam),
+            self.exam_name(of),
+            seat_in_words(&one.seat),
+        ))
     }
 
     /// Checks for clashes of time and seat if a sitting had the times in `terms`, which has one entry per site. Does

@@ -246,7 +246,7 @@ impl Rules for ExamCommand {
                 };
                 state.subjects.exams.draws.put(changes, (*exam, number), draw);
             }
-            Self::Seat(exam, seats) => seat(state, *exam, seats, (&mut touched, changes))?,
+            Self::Seat(exam, seats) => seat(state, *exam, seats, at, (&mut touched, changes))?,
             Self::NoteCards(exam, cards) => state.note_cards(*exam, cards, changes),
         }
         state.send_entrants(touched, changes);
@@ -362,9 +362,10 @@ fn seat(
     state: &mut State,
     exam: ExamId,
     seats: &[DrawnSeat],
+    at: Instant,
     (touched, changes): (&mut Touched, &mut Changes),
 ) -> Result<(), Rejection> {
-    let seated = state.check_drawn(exam, seats)?;
+    let seated = state.check_drawn(exam, seats, at)?;
     state.record_lots(exam, &seated, changes);
     for (id, one) in seated {
         state.put_registration((exam, id), one, None, (touched, changes));

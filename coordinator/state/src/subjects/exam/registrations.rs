@@ -23,6 +23,13 @@ use crate::{
 /// The first candidate number to be assigned. Six-digit numbers are read out and typed with few mistakes.
 const FIRST_NUMBER: u32 = 100_001;
 
+/// The cluster's feature level from which a restore skips the numbers that a lost history may have given out.
+const SKIPPING_LEVEL: u16 = 13;
+/// The start of 2026, in seconds since 1970.
+const SKIPPING_EPOCH_SECONDS: i64 = 1_767_225_600;
+/// Keeps a clock that is far ahead from using up the numbers.
+const SKIPPED_MAX: i64 = 2_000_000_000;
+
 /// Registrations as they would be after a command.
 type Patched = Vec<(CandidateId, Registration)>;
 
@@ -136,7 +143,12 @@ impl State {
     }
 
     /// Validates `entries`, and returns the registrations that they would produce.
-    pub(super) fn check_entries(&self, exam: ExamId, entries: &[Entry]) -> Result<Patched, Rejection> {
+    pub(super) fn check_entries(
+        &self,
+        exam: ExamId,
+        entries: &[Entry],
+        at: Instant,
+    ) -> Result<Patched, Rejection> {
         self.known_exam(exam)?;
         count_within("registrations in one import", entries.len(), ROSTER_PAGE_MAX)?;
         let (timetable, mut all) = (self.timetable_for(exam), Patched::new());
@@ -168,11 +180,9 @@ impl State {
         let moved = all.iter().filter(|(id, new)| {
             held(id).is_none_or(|row| row.removed.is_none() && new.may_clash_unlike(&row.registration))
         });
-        self.check_clashes(
-            &timetable,
-            exam,
-            &moved.map(|(id, new)| (*id, new)).collect::<Vec<_>>(),
-        )?;
+        let moved: Vec<_> = moved.map(|(id, new)| (*id, new)).collect();
+        self.check_clashes(&timetable, exam, &moved)?;
+        self.check_resit_seats(&timetable, exam, &moved, at)?;
         Ok(all)
     }
 
@@ -183,7 +193,7 @@ impl State {
         at: Instant,
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
-        let all = self.check_entries(exam, entries)?;
+        let all = self.check_entries(exam, entries, at)?;
         self.forget_lots(exam, &all, changes);
         let (mut added, mut changed, mut unchanged, mut touched) = (0, 0, 0, Touched::default());
         for (entry, (id, new)) in entries.iter().zip(all) {
@@ -224,7 +234,12 @@ impl State {
 
     /// Validates a draw's seats, and returns the registrations that they would produce. It skips candidates who are
     /// removed, and those who already have a seat, unless their sitting is cancelled or its paper withdrawn.
-    pub(super) fn check_drawn(&self, exam: ExamId, seats: &[DrawnSeat]) -> Result<Patched, Rejection> {
+    pub(super) fn check_drawn(
+        &self,
+        exam: ExamId,
+        seats: &[DrawnSeat],
+        at: Instant,
+    ) -> Result<Patched, Rejection> {
         self.known_exam(exam)?;
         count_within("seats in one command", seats.len(), SEATS_PER_COMMAND_MAX)?;
         let (timetable, mut all) = (self.timetable_for(exam), Patched::new());
@@ -265,12 +280,19 @@ impl State {
             timetable.slot(exam, &new).shift().ok_or_else(outdated)?;
             all.push((drawn.id, new));
         }
-        self.check_clashes(
-            &timetable,
-            exam,
-            &all.iter().map(|(id, new)| (*id, new)).collect::<Vec<_>>(),
-        )?;
+        let seated: Vec<_> = all.iter().map(|(id, new)| (*id, new)).collect();
+        self.check_clashes(&timetable, exam, &seated)?;
+        self.check_resit_seats(&timetable, exam, &seated, at)?;
         Ok(all)
+    }
+
+    /// Returns the lowest number that this history may give out. A restored centre cannot know which numbers were given out
+    /// after its backup, so it goes by the time of the restore, which rises faster than numbers are used.
+    fn first_number_of_history(&self) -> u32 {
+        if self.level() < SKIPPING_LEVEL {
+            return 0;
+        }
+        (self.history_began().0 / 1000 - SKIPPING_EPOCH_SECONDS).clamp(0, SKIPPED_MAX) as u32
     }
 
     /// Returns the first of `count` consecutive candidate numbers that were never used or reserved.
@@ -280,7 +302,8 @@ impl State {
             .exams
             .next_number
             .get(&())
-            .map_or(FIRST_NUMBER, |next| next.0);
+            .map_or(FIRST_NUMBER, |next| next.0)
+            .max(self.first_number_of_history());
         loop {
             let end = first.checked_add(count).ok_or_else(|| {
                 Rejection::NotPossible(
@@ -316,7 +339,7 @@ impl State {
     }
 }
 
-fn place(one: &Registration) -> impl PartialEq {
+pub(super) fn place(one: &Registration) -> impl PartialEq {
     (one.district, one.sitting, &one.seat)
 }
 

@@ -120,6 +120,20 @@ impl State {
         )
     }
 
+    /// Like [`Self::resit_stay`], but `None` if the resit is cancelled at the candidate's site, or its paper withdrawn.
+    pub fn kept_for_resit(
+        &self,
+        timetable: &Timetable,
+        key: (ExamId, CandidateId),
+        one: &Registration,
+    ) -> Option<Stay> {
+        let resit = self.sitting(self.resit_naming(timetable, key)?)?;
+        let terms = self.selected(resit, seated_at(one)?);
+        terms
+            .takes_place()
+            .then(|| terms.shift().stay(one.extra_permille))
+    }
+
     /// The exams that may have a sitting or a resit at this site and time.
     pub fn exams_seated_during(&self, timetable: &Timetable, site: Site, stay: Stay) -> BTreeSet<ExamId> {
         let overlaps = |id: &SittingId| {
@@ -142,6 +156,10 @@ impl State {
 }
 
 impl Timetable {
+    pub(super) fn has_resits(&self) -> bool {
+        !self.resits.is_empty()
+    }
+
     /// Adds a sitting at one site, or replaces it. Does nothing for a sitting that belongs to no exam.
     pub(super) fn put(&mut self, terms: &Terms<'_>) {
         let (Some(exam), shift) = (terms.exam, terms.shift()) else {

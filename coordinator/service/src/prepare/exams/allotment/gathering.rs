@@ -62,14 +62,13 @@ pub(super) fn gather(
     let mut gathering = service
         .centre
         .read(|state| Gathering::new(state, exam, all, asked, now))?;
-    let others: Vec<ExamId> = gathering
-        .timetable
-        .exams_during(gathering.days)
-        .filter(|other| *other != id)
-        .collect();
+    let others = service.centre.read(|state| gathering.other_exams(state));
     for other in others {
         let ids = service.centre.read(|state| state.candidates_in(other, None));
-        walk(service, other, &ids, |_, _, one| gathering.add_taken(other, one));
+        walk(service, other, &ids, |state, candidate, one| {
+            gathering.add_taken(one, gathering.timetable.stay(other, one));
+            gathering.add_resit_seat(state, (other, candidate), one);
+        });
     }
     let (ids, resitting) = service
         .centre
@@ -77,6 +76,7 @@ pub(super) fn gather(
     let mut with_cards = BTreeSet::new();
     walk(service, id, &ids, |state, candidate, one| {
         with_cards.extend(state.card(id, candidate).map(|_| candidate));
+        gathering.add_resit_seat(state, (id, candidate), one);
         if !resitting.contains(&candidate)
             || one.is_seated() && gathering.timetable.slot(id, one).shift().is_some()
         {
@@ -238,9 +238,22 @@ impl Gathering {
         )
     }
 
-    fn add_taken(&mut self, exam: ExamId, one: &Registration) {
+    /// Returns the other exams that may need seats on the draw's days, in a sitting or in a resit.
+    fn other_exams(&self, state: &State) -> BTreeSet<ExamId> {
+        let venues = self.request.venues.iter();
+        venues
+            .flat_map(|venue| state.exams_seated_during(&self.timetable, venue.site(), self.days))
+            .filter(|other| *other != self.exam)
+            .collect()
+    }
+
+    fn add_resit_seat(&mut self, state: &State, key: (ExamId, CandidateId), one: &Registration) {
+        self.add_taken(one, state.kept_for_resit(&self.timetable, key, one));
+    }
+
+    fn add_taken(&mut self, one: &Registration, stay: Option<Stay>) {
         if one.is_seated()
-            && let Some(stay) = self.timetable.stay(exam, one)
+            && let Some(stay) = stay
             && let Some(Elsewhere::Listed(venue)) = self.venue_of(one)
             && let name = exams::fold(&one.seat.hall.name)
             && let Some(hall) = self.request.venues[venue]
@@ -269,7 +282,7 @@ impl Gathering {
                 &one.seat.hall.name,
                 state.sitting_of(self.exam, one),
             );
-            return self.add_taken(self.exam, one);
+            return self.add_taken(one, self.timetable.stay(self.exam, one));
         }
         // A candidate who may have begun gets a seat in the same district and sitting, or none if that sitting is over.
         let begun = slot.shift().filter(|_| has_opened(state, one, slot, now));

@@ -1,8 +1,6 @@
 //! Draws new seats for the candidates of a resit. The seats are written as ordinary changes to the registrations, so
 //! admit cards, feeds and the exam's list of changes treat them like manual moves. Everybody stays in their district,
 //! because the resit is held only there.
-//!
-//! Known gap: an ordinary draw can give away a resit's seats, so the resit's seats must be drawn last.
 
 use std::collections::{BTreeSet, HashMap, HashSet};
 

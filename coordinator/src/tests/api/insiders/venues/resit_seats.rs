@@ -217,5 +217,88 @@ async fn nobody_is_moved_for_a_resit_while_their_sitting_runs() {
     let board = board(-1..120).await;
     plan(&board, &[1], 600).await;
     refused(draw(&board, 2, 7, &["Beta"]).await, "until sitting 1 has ended");
+    refused(
+        give(&board, "tet", 1, ("Alpha", 2)).await,
+        "candidate 2 of exam tet",
+    );
+    give(&board, "tet", 1, ("Alpha", 9)).await.unwrap();
+    board.stop().await;
+}
+
+/// Registers the candidates 11 to 15 for the exam `ctet`, and plans its sitting on `paper`.
+async fn other_exam(board: &Board, paper: &str, minutes: std::ops::Range<i64>) {
+    let file = PAPER.replace("SECRET", "Other");
+    board.send("setter", "papers?title=Other", &file).await.unwrap();
+    board.create_exam("ctet", "CTET").await;
+    let entry = |id| json!({ "number": id, "access_code": protocol::roster::access_code(rand::random()), "patch": { "name": format!("Clerk {id}"), "preferences": [1] } });
+    let entries: Vec<_> = (11..=15).map(entry).collect();
+    board
+        .post("asha", "exams/ctet/registrations", json!({ "entries": entries }))
+        .await
+        .unwrap();
+    let plan = Board::plan_body_in("ctet", paper, "Other", minutes);
+    board.post("asha", "sittings", plan).await.unwrap();
+}
+
+async fn give(board: &Board, exam: &str, id: u32, (venue, seat): (&str, u16)) -> Result<Value, String> {
+    let body = json!({ "exam": exam, "patch": { "venue": venue, "hall": "Lab", "seat": seat.to_string() } });
+    board
+        .post("asha", &format!("candidates/{id}/registrations"), body)
+        .await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_resits_seats_are_not_given_away_by_hand_or_by_an_ordinary_draw() {
+    let board = board(-3000..-2940).await;
+    put_venue(&board, "Beta", &[5]).await;
+    plan(&board, &[4, 5], 60).await;
+    other_exam(&board, "3v1", 60..90).await;
+    refused(
+        give(&board, "ctet", 11, ("Beta", 4)).await,
+        "candidate 4 of exam tet",
+    );
+
+    // A command that the service has not checked meets the same rule.
+    let patch = exams::Patch {
+        venue: Some("Beta".into()),
+        hall: Some("Lab".into()),
+        seat: Some("5".into()),
+        ..exams::Patch::default()
+    };
+    let entry = state::exam::Entry {
+        id: CandidateId(11),
+        code_hash: None,
+        patch,
+    };
+    let command = state::exam::ExamCommand::Register(protocol::exam::ExamId::of("ctet"), vec![entry]);
+    let centre = board.cluster.running.centre();
+    let reply = centre.propose("officer asha", Command::Subject(SubjectCommand::Exam(command)));
+    refused(
+        reply.await.map_err(|why| why.to_string()),
+        "would both have Beta, Lab, seat 5",
+    );
+
+    let draw = json!({ "exams": ["ctet"], "seed": 7, "spare_percent": 0, "venues": ["mumbai/Beta"] });
+    assert_eq!(
+        board.post("asha", "allotment", draw).await.unwrap()[0]["seated"],
+        3
+    );
+    board.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_move_is_refused_if_its_seats_were_given_while_it_waited() {
+    let board = board(60..100).await;
+    other_exam(&board, "2v1", 300..340).await;
+    let moved = json!({ "change": { "kind": "move", "opens": Board::now() + 3_600_000 }, "reason": "Rain" });
+    let asked = board.post("asha", "sittings/2/changes", moved).await.unwrap();
+    let approval = format!("approvals/{}/approve", asked["request"].as_str().unwrap());
+    give(&board, "ctet", 11, ("Alpha", 1)).await.unwrap();
+    refused(
+        board.send("bala", &approval, "").await,
+        "would both have Alpha, Lab, seat 1",
+    );
+    give(&board, "ctet", 11, ("Alpha", 11)).await.unwrap();
+    board.send("bala", &approval, "").await.unwrap();
     board.stop().await;
 }

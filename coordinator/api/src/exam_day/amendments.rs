@@ -229,6 +229,8 @@ pub enum PreviewWarningKind {
     ResultsHidden,
     /// Whoever stays away from a resit keeps their first attempt, unless an order annuls it.
     FirstAttemptCounts,
+    /// Candidates can lose the certificates of the final result.
+    Certificates,
 }
 
 /// A sitting with all its changes and notices.

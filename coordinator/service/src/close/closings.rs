@@ -1,8 +1,5 @@
 //! Handlers that close an exam and export the files of its editions (the signed versions of its answer sheets).
 //! [`crate::close::sheets`] writes the answer sheets once two officers have approved.
-//!
-//! Known gap: a closing's preview does not say that nobody sat a whole shift. The preview of a resit's closing counts
-//! no certificates; only the next publication's preview does.
 
 mod arrivals;
 mod cancellations;
@@ -28,6 +25,7 @@ use papers::plural;
 use protocol::{
     exam::ExamId,
     ids::{CandidateId, SittingId},
+    time::Instant,
 };
 use state::{
     Act, State, SubjectCommand,
@@ -134,7 +132,30 @@ async fn irregularities(
     });
     all.extend(found.irregularities.iter().cloned());
     all.extend(crate::prepare::repeats::of_sittings(service, sittings).await?);
+    // With no attempt at all, the preview's own count says as much.
+    if found.attempts > 0 {
+        let now = service.now();
+        for id in sittings {
+            all.extend(service.centre.read(|state| unattended(state, *id, now)));
+        }
+    }
     Ok(all)
+}
+
+/// Describes a sitting that has ended, and that none of its candidates is known to have begun.
+fn unattended(state: &State, id: SittingId, now: Instant) -> Option<String> {
+    let sitting = state.original_of(id).ok().filter(|original| original.id == id)?;
+    if now < state.last_close(sitting) || state.has_anybody_begun(id) {
+        return None;
+    }
+    let held = state
+        .all_terms(sitting)
+        .map(|terms| state.selected(sitting, terms.site))
+        .filter(state::Terms::takes_place);
+    let due: usize = held.map(|terms| state.members(&terms).len()).sum();
+    (due > 0).then(|| {
+        format!("sitting {id}: no attempt has arrived, although it was planned for {due} of the candidates")
+    })
 }
 
 /// Computes the parts of a closing's preview that require a scan of all attempts.

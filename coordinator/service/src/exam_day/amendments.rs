@@ -3,18 +3,13 @@
 //!
 //! The submodules cover telephone codes, the nodes that a change must reach, previews, reopened exams, and the
 //! candidates who may deserve a resit.
-//!
-//! Known gap: the preview of a cancellation counts no certificates; only the next publication's preview does. A resit's
-//! preview does not say which of its candidates are disqualified.
-//!
-//! Known gap: moving a sitting is checked for clashes of seats when the first officer asks. A seat that is given before
-//! the second approval can still clash, which the exam's page then shows.
 
 mod codes;
 mod nodes;
 pub(crate) mod preview;
 mod reopen;
 mod resitters;
+mod stakes;
 mod troubled;
 
 use std::collections::BTreeSet;

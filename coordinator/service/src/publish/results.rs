@@ -48,5 +48,5 @@ pub(crate) use self::{
     rules::{check_scale, preview as preview_rules},
     sheets::ResultCaches,
     stored::asked_at,
-    trials::{analysis, findings, key_effects, sheet_effects, with_status},
+    trials::{analysis, certified_by, disqualified, findings, key_effects, sheet_effects, with_status},
 };

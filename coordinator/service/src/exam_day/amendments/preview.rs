@@ -11,7 +11,7 @@ use protocol::{
 };
 use state::{Act, Change, ChangePlan, NewResit, SittingChange, State, Terms};
 
-use super::nodes;
+use super::{nodes, stakes};
 use crate::{
     Service, ServiceError, blocking,
     prepare::{papers::answer_key, releases, repeats, sittings::sitting_detail, venues::names::some_of},
@@ -65,6 +65,10 @@ pub(crate) async fn of_change(
     }
     warn_of_candidates(&mut preview, &asked.change, places.begun, places.finished);
     warn_of_numbering(&mut preview, service, &asked.change)?;
+    if asked.change == Change::Cancel {
+        let lost = stakes::of_cancellation(service, &original, plan.amendments.keys().copied().collect());
+        preview.warnings.extend(lost.await?);
+    }
     if matches!(
         asked.change,
         Change::Move(_) | Change::StartLate(_) | Change::MoreTime(_)
@@ -72,16 +76,7 @@ pub(crate) async fn of_change(
         service
             .centre
             .read(|state| warn_of_times(&mut preview, state, &original, (&asked.change, &plan), now));
-        let (worker, paper) = (service.clone(), original.paper);
-        if blocking::run(move || verdicts::is_over(&worker, paper)).await? {
-            warn(
-                &mut preview,
-                Kind::PaperKnown,
-                format!(
-                    "paper {paper} counted as over, so staff could read its answer key; consider another paper"
-                ),
-            );
-        }
+        warn_of_read_key(&mut preview, service, original.paper).await?;
     }
     let changed = service
         .centre
@@ -91,6 +86,21 @@ pub(crate) async fn of_change(
         .warnings
         .extend(nodes::warnings(service, &changed, ways).await);
     Ok(preview)
+}
+
+async fn warn_of_read_key(
+    preview: &mut AmendmentPreview,
+    service: &Service,
+    paper: PaperRef,
+) -> Result<(), ServiceError> {
+    let service = service.clone();
+    if blocking::run(move || verdicts::is_over(&service, paper)).await? {
+        let text = format!(
+            "paper {paper} counted as over, so staff could read its answer key; consider another paper"
+        );
+        warn(preview, Kind::PaperKnown, text);
+    }
+    Ok(())
 }
 
 /// Works out what a change to a sitting would do. If it fails to cancel an exam's sitting at a venue without nodes of
@@ -187,6 +197,7 @@ pub(crate) async fn of_resit(service: &Service, resit: &NewResit) -> Result<Amen
         }
     });
     warn_of_first_attempts(&mut preview, service).await?;
+    preview.warnings.extend(stakes::of_resit(service, resit).await?);
     warn_of_seats(&mut preview, service, sitting.clone()).await?;
     warn_of_repeats(&mut preview, service, &sitting, resit.paper).await?;
     if sitting.closes.since_ms(sitting.opens) < sitting.duration_ms.into() {

@@ -19,7 +19,7 @@ use protocol::{
 };
 use results::{Status, Table};
 
-use super::{difference, inputs, sheets::Sheets, view::View};
+use super::{difference, inputs, sheets::Sheets, stored, view::View};
 use crate::{
     Service, ServiceError, lookup,
     mark::doubts::{self, Batch, Finding},
@@ -170,6 +170,37 @@ pub(crate) fn sheet_effects(
     after
         .map(|after| difference::between(service, &before, &after))
         .transpose()
+}
+
+/// Returns the candidates who qualified in the latest final or revised result by their answers in the sitting `original`
+/// or in its reserves. Blocks the thread.
+pub(crate) fn certified_by(
+    service: &Service,
+    exam: ExamId,
+    original: SittingId,
+) -> Result<BTreeSet<CandidateId>, ServiceError> {
+    let Some(last) = stored::last_final(service, exam) else {
+        return Ok(BTreeSet::new());
+    };
+    let view = View::of(service, exam, Some(last.number))?;
+    let all = view.sheets.table.entries().iter().zip(&view.results.rows);
+    let certified = all.filter(|(_, row)| {
+        let counting = row.score.as_ref().filter(|_| row.status == Status::Qualified);
+        counting.is_some_and(|score| view.inputs.decisions.original_of(score.sitting) == original)
+    });
+    Ok(certified.map(|(entry, _)| entry.candidate).collect())
+}
+
+/// Returns those of `candidates` whom an order disqualifies. It needs no answer sheets. Blocks the thread.
+pub(crate) fn disqualified(
+    service: &Service,
+    exam: ExamId,
+    mut candidates: BTreeSet<CandidateId>,
+) -> Result<BTreeSet<CandidateId>, ServiceError> {
+    let (_, decisions) = inputs::rules_and_orders(service, exam)?;
+    let standing = decisions.standing_orders();
+    candidates.retain(|id| standing.kind(*id) == Some(exams::Hold::Disqualify));
+    Ok(candidates)
 }
 
 /// Returns the candidates who currently have `status`. Blocks the thread.

@@ -135,6 +135,48 @@ async fn previews_resits(board: &Board, absentee: u32) {
     );
 }
 
+async fn resit_warnings(board: &Board, id: u32) -> String {
+    let opens = Board::now() + 1000 * MINUTE;
+    let resit = json!({ "candidates": [id], "paper": "3v1", "opens": opens, "closes": opens + 40 * MINUTE, "reason": "Court" });
+    let preview = board.post("asha", "sittings/1/resits/preview", resit).await;
+    preview.unwrap()["warnings"].to_string()
+}
+
+async fn warns_of_certificates(board: &Board, best: u32) {
+    let warnings = resit_warnings(board, best).await;
+    assert!(
+        warnings.contains("have a certificate") && !warnings.contains("disqualified"),
+        "{warnings}"
+    );
+    for (district, has_certificates) in [("mumbai", true), ("pune", false)] {
+        let cancel = json!({ "change": { "kind": "cancel" }, "districts": [district], "reason": "A leak" });
+        let preview = board.post("asha", "sittings/1/changes/preview", cancel).await;
+        let warnings = preview.unwrap()["warnings"].to_string();
+        assert_eq!(
+            warnings.contains("certificates that rest"),
+            has_certificates,
+            "{warnings}"
+        );
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_closing_names_a_shift_that_nobody_sat() {
+    let clock = Arc::<SkippingClock>::default();
+    let (board, [morning, _]) = drawn(clock.clone()).await;
+    board.release("1v1").await;
+    clock.skip(61 * MINUTE);
+    board.sit(1, morning[0], RIGHT).await;
+    clock.skip(240 * MINUTE);
+    let shown = board.get("bala", "exams/tet/closing").await.unwrap()["irregularities"].to_string();
+    assert!(
+        shown.contains("sitting 2: no attempt has arrived, although it was planned for 4"),
+        "{shown}"
+    );
+    assert!(!shown.contains("sitting 1: no attempt"), "{shown}");
+    board.stop().await;
+}
+
 async fn declares(board: &Board, best: u32) {
     let mut rules =
         json!({ "pass": "60%", "rounding": "exact", "papers": { "1v1": "equate", "2v1": "equate" } });
@@ -174,6 +216,7 @@ async fn declares(board: &Board, best: u32) {
     };
     assert_eq!(["gain", "lose", "same"].map(|name| &effect[name]), [1, 1, 1]);
 
+    warns_of_certificates(board, best).await;
     let order = json!({ "kind": "disqualify", "candidates": [best], "reason": "Court" });
     let shown = &board
         .post("asha", "exams/tet/orders/preview", order.clone())
@@ -184,6 +227,8 @@ async fn declares(board: &Board, best: u32) {
         [0, 0, 1]
     );
     agree(board, "orders", order).await;
+    let warnings = resit_warnings(board, best).await;
+    assert!(warnings.contains("are disqualified"), "{warnings}");
     rules["normalise_anew_after"] = 1.into();
     let anew = board
         .post("asha", "exams/tet/rules/preview", rules)

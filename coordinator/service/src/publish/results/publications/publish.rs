@@ -1,8 +1,8 @@
 //! Publishes a result. The first officer's request fixes a root hash. The second officer approves that root, which is
 //! possible only while the exam's data still produces it.
 //!
-//! Known gap: two officers can approve a publication a moment before a marker's last mark arrives. The next publication
-//! lists that mark.
+//! A mark can arrive between that check and the approval. What is published is then still what both officers read, and
+//! `revision` reports the difference.
 
 use exams::Stage;
 use ops_api::publish::{

@@ -5,11 +5,8 @@ use super::{
     value::{BaseType, Scalar, Value},
 };
 
-/// The maximum length of a value's text, measured in bytes. A longer text is rejected.
-///
-/// Known gap: the name says characters, but the limit is compared with bytes. A text in Devanagari is rejected at about
-/// a third of that many characters.
-pub(crate) const TEXT_CHARS_MAX: usize = 100_000;
+/// The maximum length of a value's text. It is larger than any response that a node takes.
+pub(crate) const TEXT_BYTES_MAX: usize = 100_000;
 
 /// Parses `text` as type `base`. An empty text is NULL. Returns `None` if the text is not valid for the type.
 pub(crate) fn value(base: BaseType, text: &str) -> Option<Value> {
@@ -26,7 +23,7 @@ pub(crate) fn value(base: BaseType, text: &str) -> Option<Value> {
 
 /// Parses `text` as a non-NULL value of type `base`.
 pub(crate) fn scalar(base: BaseType, text: &str) -> Option<Scalar> {
-    if text.len() > TEXT_CHARS_MAX {
+    if text.len() > TEXT_BYTES_MAX {
         return None;
     }
     let trimmed = text.trim();

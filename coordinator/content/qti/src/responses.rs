@@ -116,7 +116,7 @@ fn record(json: &Json) -> Value {
 /// and exponent.
 fn typed_number(text: &str) -> Value {
     let text = text.trim();
-    if text.is_empty() || text.len() > literal::TEXT_CHARS_MAX {
+    if text.is_empty() || text.len() > literal::TEXT_BYTES_MAX {
         return Value::Null;
     }
     let mut fields = BTreeMap::from([("stringValue".to_owned(), Scalar::String(text.to_owned()))]);

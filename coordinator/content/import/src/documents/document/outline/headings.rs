@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::Outline;
+use super::{LOOKAHEAD, Outline};
 use crate::documents::{
     blocks::{Line, Role, Style},
     document::{
@@ -63,8 +63,34 @@ impl Outline<'_> {
         match Label::at(self.text(at)) {
             _ if !self.is_above_options(at) => None,
             Some(label) if is_lettered || is_above_key || self.is_asking(at) => Some(Kind::Labelled(label)),
-            _ => self.is_asking(at).then_some(Kind::Text),
+            _ => {
+                (self.is_asking(at) || self.is_above_own_key(at) || self.fills_gap(at)).then_some(Kind::Text)
+            }
         }
+    }
+
+    /// Returns whether only lettered options stand between block `at` and a key, which no heading has.
+    fn is_above_own_key(&self, at: usize) -> bool {
+        let is_option = |kind: Kind| match kind {
+            Kind::Labelled(label) => label.name.number().is_none(),
+            other => other == Kind::Table,
+        };
+        let mut below = self.ahead(at).map(|(_, kind)| kind);
+        below.find(|kind| !is_option(*kind)) == Some(Kind::Key)
+    }
+
+    /// Returns whether the numbers of the questions around block `at` leave out exactly one.
+    fn fills_gap(&self, at: usize) -> bool {
+        let last = (0..at)
+            .rev()
+            .take(LOOKAHEAD)
+            .find_map(|before| match self.kinds[before] {
+                Kind::Labelled(label) if label.name.number().is_some() && self.is_question(before) => {
+                    Some(label)
+                }
+                _ => None,
+            });
+        last.is_some() && self.is_before_gap(at, last)
     }
 
     /// Returns whether the heading-like line at `at`, below the last option, may be that option's second line. That is

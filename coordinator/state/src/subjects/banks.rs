@@ -141,6 +141,7 @@ impl State {
         blueprint: &Blueprint,
     ) -> Result<(), Rejection> {
         self.check_sources(sources)?;
+        self.check_present_files(sources)?;
         self.check_blueprint(blueprint)
     }
 

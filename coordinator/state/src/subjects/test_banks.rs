@@ -19,7 +19,7 @@ use serde::{Deserialize, Serialize};
 pub(crate) use self::golden::{golden, golden_papers};
 pub use self::{adoption::without_part, command::TestBankCommand};
 use crate::{
-    model::effects::Changes,
+    model::{effects::Changes, rejection::Rejection, wording::list},
     state::State,
     storage::{
         any_table::tables,
@@ -29,6 +29,9 @@ use crate::{
     },
     subjects::{examiners::ExaminerId, rulings::RULINGS_LEVEL},
 };
+
+/// The level from which no draw takes a replaced file of somebody's own bank.
+const PRESENT_FILES_LEVEL: u16 = 13;
 
 /// One question of a sealed paper.
 pub type SealedQuestion = (PaperRef, ItemNo);
@@ -120,6 +123,22 @@ impl State {
     pub fn is_shared(&self, paper: PaperRef) -> bool {
         self.test_bank_of(paper)
             .is_some_and(|bank| bank.owner.is_none() && bank.file.papers.contains(&paper))
+    }
+
+    /// Refuses to draw from a replaced file of somebody's own bank, whose keys may be the ones that were mended.
+    pub(crate) fn check_present_files(&self, sources: &BTreeSet<PaperRef>) -> Result<(), Rejection> {
+        for paper in sources.iter().filter(|_| self.level() >= PRESENT_FILES_LEVEL) {
+            if let Some(bank) = self.test_bank_of(*paper)
+                && bank.owner.is_some()
+                && bank.former.contains(paper)
+            {
+                return Err(Rejection::NotPossible(format!(
+                    "paper {paper} is of a bank that has a mended file by now; draw from {}",
+                    list(&bank.file.papers)
+                )));
+            }
+        }
+        Ok(())
     }
 
     /// Gives the bank `replaces` this file, or creates a bank with it.

@@ -107,11 +107,8 @@ mod tests {
         state.apply(&Stamped { at, by, command }).outcome.unwrap();
     }
 
-    fn seal_and_draw(state: &mut State, by: &str, bytes: &'static [u8]) -> PaperRef {
-        let paper = state.next_paper(None).unwrap();
-        issue(state, by, piece(bytes, 0, bytes));
-        issue(state, by, publication(paper, None, bytes));
-        let blueprint = Blueprint {
+    fn blueprint() -> Blueprint {
+        Blueprint {
             title: "Drawn".into(),
             papers: 1,
             rows: vec![BlueprintRow {
@@ -119,10 +116,16 @@ mod tests {
                 ..BlueprintRow::default()
             }],
             ..Blueprint::default()
-        };
+        }
+    }
+
+    fn seal_and_draw(state: &mut State, by: &str, bytes: &'static [u8]) -> PaperRef {
+        let paper = state.next_paper(None).unwrap();
+        issue(state, by, piece(bytes, 0, bytes));
+        issue(state, by, publication(paper, None, bytes));
         let act = Act::Subject(SubjectCommand::Banks(BankCommand::Draw(
             [paper].into(),
-            blueprint.into(),
+            blueprint().into(),
         )));
         issue(state, "ops", Command::Decide { act, officer: None });
         paper
@@ -150,6 +153,33 @@ mod tests {
             let papers: Vec<_> = banks.flat_map(|(_, bank)| bank.all_papers()).collect();
             assert_eq!(papers, Vec::from_iter(is_one_pc.then_some(hers)));
         }
+    }
+
+    #[test]
+    fn nobody_draws_from_the_replaced_file_of_an_older_bank() {
+        let mut state = State::new();
+        issue(&mut state, "ops", init("c"));
+        issue(&mut state, "ops", Command::FinishUpgrade { level: 11 });
+        let found = Command::Subject(SubjectCommand::OnePc(OnePcCommand::Found));
+        issue(&mut state, "ops", found);
+        let old = seal_and_draw(&mut state, "officer Sunita", b"old");
+        issue(&mut state, "ops", Command::FinishUpgrade { level: crate::LEVEL });
+        let mended = seal_and_draw(&mut state, "officer Sunita", b"mended");
+        let file = BankFile {
+            papers: [mended].into(),
+            ..BankFile::default()
+        };
+        state.put_bank_file(
+            (Some(ExaminerId::OFFICER), Some(1)),
+            file,
+            &mut Changes::default(),
+        );
+        let why = state.check_paper_draw(&[old].into(), &blueprint()).unwrap_err();
+        assert!(
+            why.to_string().contains("mended file by now; draw from 2v1"),
+            "{why}"
+        );
+        state.check_paper_draw(&[mended].into(), &blueprint()).unwrap();
     }
 
     #[test]

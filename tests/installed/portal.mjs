@@ -73,6 +73,7 @@ export async function portalWithHttps() {
   };
   await installFiles();
   assert.match(await machine.follow(SETUP, {}, `${await desk().follow(INVITE)}\n`), /The portal for .* runs/u);
+  await board.ctl(`portal links --approve ${(await board.ctl("portal links")).map(({ url }) => url).join(" ")}`);
   await inStep();
   const { status, text, serialNumber } = await visit(FIRST, "/");
   assert.equal(status, 200, text);
@@ -149,7 +150,6 @@ export async function portalBehindNginx() {
   await machine.follow("sudo install -m 600");
   await machine.follow("sed s/results", { HOST: SECOND });
   await machine.follow("sudo systemctl reload nginx");
-  await board.ctl(`portal links --approve https://${FIRST}`);
   await inStep();
   const { result, objecting, objections_url: elsewhere } = await myExam(SECOND);
   assert.deepEqual([result.status, objecting, elsewhere], ["qualified", "elsewhere", `https://${FIRST}`]);

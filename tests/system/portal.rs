@@ -29,7 +29,6 @@ async fn a_portal_shows_an_exam_from_its_key_to_its_certificates_and_outlives_a_
     let mut sample = Sample::closed(&cluster).await?;
     let (mut portal, mut offline) = (Portal::of(&cluster).await?, Portal::new("offline-portal")?);
     offline.join(&cluster, &["--offline"]).await?;
-    ctl(&cluster, &format!("portal links --approve {}", portal.url)).await?;
 
     nothing_is_shown_before_its_time(&cluster, &portal, &sample.sign_ins[0]).await?;
     let backup = care::backup(&cluster).await?;

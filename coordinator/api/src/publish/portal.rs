@@ -100,7 +100,7 @@ pub struct PortalAddress {
 pub struct PortalLink {
     /// The address, as an engineer has stated it.
     pub url: String,
-    /// The district whose exam server has the address. Null for the portal that takes the objections.
+    /// The district whose exam server has the address. Null for a portal.
     pub district: Option<String>,
     /// Whether officers have approved it. Until then nothing links to it.
     pub is_approved: bool,

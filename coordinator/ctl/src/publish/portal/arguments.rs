@@ -30,7 +30,7 @@ pub(crate) enum PortalCommand {
         #[arg(long, value_name = "DURATION", value_parser = times::seconds, requires = "wait")]
         timeout: Option<u32>,
     },
-    /// Lists the addresses to which the portals send candidates; nothing links to one until two officers approve it
+    /// Lists the addresses to which candidates are sent; no link, admit card or receipt names one until two officers approve it
     Links {
         /// Approve these addresses. Candidates will type their access codes there
         #[arg(long, value_name = "URL", num_args = 1..)]

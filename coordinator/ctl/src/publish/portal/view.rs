@@ -26,10 +26,10 @@ pub(super) fn portals(rows: &[PortalRow]) -> String {
 
 pub(super) fn links(all: &[PortalLink]) -> String {
     if all.is_empty() {
-        return "no exam server has a public address, and no portal sends candidates to another".to_owned();
+        return "no exam server has a public address, and no portal is invited".to_owned();
     }
     let line = |one: &PortalLink| {
-        let what = one.district.as_deref().unwrap_or("objections");
+        let what = one.district.as_deref().unwrap_or("portal");
         let state = if one.is_approved {
             "approved"
         } else {

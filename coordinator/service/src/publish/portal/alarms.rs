@@ -44,6 +44,7 @@ pub(crate) fn alarms(service: &Service) -> Vec<Alarm> {
         });
     let now = service.now();
     let kinds = troubled.chain(service.centre.read(|state| unscheduled_corrections(state, now)));
+    let kinds = kinds.chain(service.centre.read(unapproved_links));
     kinds.map(|kind| Alarm::new(kind, AlarmPlace::CENTRE)).collect()
 }
 
@@ -94,6 +95,11 @@ fn all(service: &Service) -> MutexGuard<'_, BTreeMap<(String, PortalTask), Vec<S
         .portal_problems
         .lock()
         .unwrap_or_else(PoisonError::into_inner)
+}
+
+fn unapproved_links(state: &State) -> Option<AlarmKind> {
+    let count = state.links().iter().filter(|one| !one.is_approved).count() as u64;
+    (count > 0).then_some(AlarmKind::LinksNotApproved { count })
 }
 
 fn unscheduled_corrections(state: &State, now: Instant) -> Vec<AlarmKind> {

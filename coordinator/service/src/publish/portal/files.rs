@@ -171,7 +171,6 @@ fn write_board(service: &Service, out: impl Write) -> Result<(), ServiceError> {
     let held = service.centre.read(State::portal_board);
     let details = service.centre.read(State::board_details);
     let taker = held.portals.into_iter().find(|one| one.takes_objections);
-    let is_unapproved = |url: &str| !service.centre.read(|state| state.may_link_to(url));
     let board = Board {
         name: if details.name.is_empty() {
             held.name
@@ -183,7 +182,7 @@ fn write_board(service: &Service, out: impl Write) -> Result<(), ServiceError> {
         zones: service.centre.read(|state| state.zone_history().to_vec()),
         exam_servers: service.centre.read(State::listed_exam_servers),
         takes_sheet_objections: true,
-        hides_objections_url: taker.as_ref().is_some_and(|one| is_unapproved(&one.url)),
+        hides_objections_url: service.centre.read(State::hides_objections_url),
         objections_url: taker.map(|one| one.url),
     };
     board

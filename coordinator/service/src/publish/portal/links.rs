@@ -1,4 +1,4 @@
-//! The addresses to which the portals send candidates, and their approval by two officers.
+//! The addresses to which candidates are sent, and their approval by two officers.
 
 use ops_api::publish::portal::{ApprovePortalLinks, ListPortalLinks, PortalLink};
 use state::{Act, State, SubjectCommand, portal::PortalCommand};
@@ -23,7 +23,7 @@ impl Handler for ApprovePortalLinks {
         let (links, urls) = (service.centre.read(State::links), self.body.urls);
         if let Some(unknown) = urls.iter().find(|url| links.iter().all(|one| one.url != **url)) {
             return Err(ServiceError::not_found(format!(
-                "the portals have no link to {}; write an address as the list of links has it",
+                "there is no link to {}; write an address as the list of links has it",
                 unknown.escape_debug()
             )));
         }

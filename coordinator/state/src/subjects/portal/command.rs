@@ -82,7 +82,7 @@ pub enum PortalCommand {
     SetBoard(BoardDetails) = 9,
     /// Like [`Self::Collect`], for objections whose promised evidence file has not reached the portal.
     CollectAwaitingEvidence(ExamId, Vec<(CandidateId, Objection)>) = 10,
-    /// Lets portals and nodes link to these addresses. It is an act.
+    /// Lets portals, nodes and admit cards send candidates to these addresses. It is an act.
     ApproveLinks(BTreeSet<String>) = 11,
 }
 
@@ -211,7 +211,10 @@ impl Rules for PortalCommand {
                 change_board(state, at, changes, |_| ());
             }
             Self::ApproveLinks(urls) => state.approve_links(urls, changes),
-            Self::SetPortal(new) => change_board(state, at, changes, |board| board.set_portal(new)),
+            Self::SetPortal(new) => {
+                change_board(state, at, changes, |board| board.set_portal(new));
+                state.approve_without_officers(new, changes);
+            }
             Self::RemovePortal(url) => change_board(state, at, changes, |board| {
                 board.portals.retain(|one| one.url != *url);
             }),

@@ -1,11 +1,11 @@
-//! The addresses to which portals and other sites' nodes give links: the districts' own nodes, and the portal that takes
-//! objections. Candidates type their access codes there, and one engineer can state any address, so officers approve each.
+//! The addresses to which candidates are sent: the districts' own nodes by links, and the portals also by admit cards and
+//! receipts. Candidates type their access codes there, and one engineer can state any address, so officers approve each.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use protocol::{site::Site, time::Instant};
 
-use super::command::APPROVED_LEVEL;
+use super::{Portal, command::APPROVED_LEVEL};
 use crate::{
     model::{command::Command, effects::Changes},
     state::State,
@@ -25,7 +25,7 @@ type Listed = BTreeMap<String, Vec<String>>;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Link {
     pub url: String,
-    /// The name of the district whose node has the address, or `None` for the portal that takes objections.
+    /// The name of the district whose node has the address, or `None` for a portal.
     pub district: Option<String>,
     pub is_approved: bool,
 }
@@ -34,6 +34,7 @@ pub struct Link {
 pub(crate) struct LinksBefore {
     all: Vec<Link>,
     listed: Listed,
+    hides_objections_url: bool,
 }
 
 impl State {
@@ -54,14 +55,31 @@ impl State {
             let urls = self.stated_urls(id.into()).into_iter();
             urls.map(move |url| link(url, Some(&row.name)))
         });
-        let board = self.subjects.portal.board.get(&());
-        let portals = board.map_or(&[][..], |board| &board.portals);
-        let others_link_to = portals
-            .iter()
-            .find(|one| one.takes_objections && portals.len() > 1);
+        // Without TLS, a portal of one PC is the one behind its node, whose own address no candidate can reach.
+        let is_own = |portal: &Portal| self.is_one_pc() && portal.url.starts_with("http://");
+        let portals = self.portals().iter().filter(|one| !is_own(one));
         nodes
-            .chain(others_link_to.map(|one| link(one.url.clone(), None)))
+            .chain(portals.map(|one| link(one.url.clone(), None)))
             .collect()
+    }
+
+    /// Returns the portals that admit cards and receipts may name.
+    pub fn approved_portals(&self) -> impl Iterator<Item = &Portal> {
+        self.portals().iter().filter(|one| self.may_link_to(&one.url))
+    }
+
+    /// Whether the other portals must not link to the one that takes objections.
+    pub fn hides_objections_url(&self) -> bool {
+        let all = self.portals();
+        all.len() > 1
+            && all
+                .iter()
+                .any(|one| one.takes_objections && !self.may_link_to(&one.url))
+    }
+
+    fn portals(&self) -> &[Portal] {
+        let board = self.subjects.portal.board.get(&());
+        board.map_or(&[], |board| &board.portals)
     }
 
     /// Returns the approved public URLs of a site's nodes, oldest node first.
@@ -101,12 +119,11 @@ impl State {
             command,
             Command::Frames { .. } | Command::NoteHead(_) | Command::TakeBack { .. }
         );
-        let board = self.subjects.portal.board.get(&());
-        let has_portal = board.is_some_and(|board| !board.portals.is_empty());
-        let has_links = has_portal || self.subjects.portal.approved_links.get(&()).is_some();
+        let has_links = !self.portals().is_empty() || self.subjects.portal.approved_links.get(&()).is_some();
         (has_links && !is_skipped).then(|| LinksBefore {
             all: self.links(),
             listed: self.listed_exam_servers(),
+            hides_objections_url: self.hides_objections_url(),
         })
     }
 
@@ -127,9 +144,17 @@ impl State {
             approved.retain(|url| has(&after, url) || !has(&before.all, url));
             self.subjects.portal.approved_links.put(changes, (), approved);
         }
-        let portal_waits = |all: &[Link]| all.iter().any(|one| one.district.is_none() && !one.is_approved);
-        if before.listed != self.listed_exam_servers() || portal_waits(&before.all) != portal_waits(&after) {
+        if before.listed != self.listed_exam_servers()
+            || before.hides_objections_url != self.hides_objections_url()
+        {
             super::command::change_board(self, at, changes, |_| ());
+        }
+    }
+
+    /// Approves a portal with its invitation, as long as there is no officer who could.
+    pub(super) fn approve_without_officers(&mut self, portal: &Portal, changes: &mut Changes) {
+        if !self.may_link_to(&portal.url) && !self.has_officers() && !self.is_one_pc() {
+            self.approve_links(&[portal.url.clone()].into(), changes);
         }
     }
 

@@ -66,9 +66,10 @@ impl State {
     }
 
     fn marks_url(&self) -> Option<String> {
-        let portals = self.portal_board().portals.into_iter();
-        let first = portals.min_by_key(|portal| portal.is_offline);
-        first.filter(|_| !self.is_one_pc()).map(|portal| portal.url)
+        let first = self.approved_portals().min_by_key(|portal| portal.is_offline);
+        first
+            .filter(|_| !self.is_one_pc())
+            .map(|portal| portal.url.clone())
     }
 
     /// Makes a test current, and sends all its documents anew. It takes two revisions: `Test::revision` for the notice,

@@ -9,6 +9,7 @@ use serde_json::Value;
 
 use crate::{
     demo::{
+        officers,
         plan::{CoordinatorPlan, NodePlan, VENUE},
         system::System,
     },
@@ -294,6 +295,7 @@ pub async fn portal(system: &mut System, say: &dyn Fn(&str)) -> anyhow::Result<(
     if !portal.data.join("portal.toml").exists() {
         say("inviting the portal");
         let invited = system.ask(&["portal", "invite", &portal.url()]).await?;
+        officers::both(&system.plan, &["portal", "links", "--approve", &portal.url()]).await?;
         let flags = vec![
             "--invitation".into(),
             text_of(&invited, "invitation")?.into(),

@@ -228,15 +228,31 @@ async fn an_engineers_portal_is_linked_only_once_two_officers_have_approved_it()
         board.post(who, "portal-links/approve", body).await
     };
     let held = async || board::Board::read(&stick.file("board").await).unwrap();
+    // Returns the portal that admit cards name, and the number of addresses that Today asks to approve.
+    let named = async || {
+        let cards = board
+            .post("asha", "cards/plan", json!({ "exams": ["tet"] }))
+            .await;
+        let overview = board.get("asha", "overview").await.unwrap();
+        let mut alarms = overview["problems"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .map(|one| &one["alarm"]);
+        let alarm = alarms.find(|one| one["kind"] == "links-not-approved");
+        json!([cards.unwrap()["contact"]["portal_url"], alarm.unwrap()["count"]])
+    };
     refused(approve("asha", "https://typo.example.org").await, "no link to");
     for alone in ["engineer", "ops"] {
         assert!(approve(alone, other).await.is_err(), "{alone}");
     }
     for officer in ["asha", "bala"] {
         assert!(held().await.hides_objections_url);
+        assert_eq!(named().await, json!(["", 2]));
         approve(officer, other).await.unwrap();
     }
     assert!(!held().await.hides_objections_url);
+    assert_eq!(named().await, json!([other, 1]));
     board.stop().await;
 }
 

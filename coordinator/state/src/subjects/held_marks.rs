@@ -77,7 +77,7 @@ pub struct Unlisted {
 
 tables! {
     pub(crate) struct HeldMarks {
-        /// It has no row for a test in which nobody is held.
+        /// It has no row for a test in which nobody is held. An empty row asks the service to look.
         held: Table<ExamId, Held> = Table::new(255_u8),
         kept_sheets: Table<(SittingId, CandidateId), Hash> = Table::new(254_u8),
         /// The sitting and the name of each person who was admitted.
@@ -104,13 +104,22 @@ impl HeldMarksCommand {
 }
 
 impl State {
-    /// Returns `None` if nobody's marks are held back in the test.
+    /// Returns `None` if the service has found that nobody's marks are held back in the test.
     pub fn held_marks(&self, exam: ExamId) -> Option<&Held> {
         self.subjects.held_marks.held.get(&exam)
     }
 
     pub fn tests_with_held_marks(&self) -> impl Iterator<Item = ExamId> {
         self.subjects.held_marks.held.iter().map(|(exam, _)| *exam)
+    }
+
+    /// Has the service look once at each test that was shown before marks were held back. `before` is the former level.
+    pub(crate) fn doubt_shown_tests(&mut self, before: u16, changes: &mut Changes) {
+        if before < HELD_MARKS_LEVEL && HELD_MARKS_LEVEL <= self.level() {
+            for (_, exam) in self.tests_revised_after(Instant(0)).collect::<Vec<_>>() {
+                self.subjects.held_marks.held.put(changes, exam, Held::default());
+            }
+        }
     }
 
     /// Returns the hash with which [`HeldMarksCommand::KeepSheets`] last named an attempt.

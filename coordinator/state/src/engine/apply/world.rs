@@ -57,6 +57,7 @@ impl State {
                 self.recall_open_dealings(before, changes);
                 self.begin_tracking_deliveries(changes);
                 self.adopt_sole_officers_banks(before, changes);
+                self.doubt_shown_tests(before, changes);
                 Ok(Outcome::Done)
             }
             Command::MoveNode { node, .. } | Command::MoveSharingPrivate { node, .. } => {

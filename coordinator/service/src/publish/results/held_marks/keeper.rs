@@ -65,7 +65,8 @@ pub(crate) async fn run(service: Service, stop: CancellationToken) {
     stop.run_until_cancelled(work).await;
 }
 
-/// Returns the tests that were closed lately, got answers after their closing, or hold marks back.
+/// Returns the tests that were closed lately, got answers after their closing, hold marks back, or were shown before the
+/// upgrade and not checked since.
 fn watched(state: &State, now: Instant) -> Vec<(ExamId, Version)> {
     let recent = state
         .all_editions()
@@ -111,12 +112,12 @@ fn version(state: &State, exam: ExamId, arrivals: u64) -> Version {
 pub(crate) async fn store(service: &Service, exam: ExamId) -> Result<(), ServiceError> {
     let stored = service.centre.read(|state| {
         state.test(exam).and(state.sheets_root(exam))?;
-        Some(state.held_marks(exam).cloned().unwrap_or_default())
+        Some(state.held_marks(exam).cloned())
     });
     let Some(stored) = stored else { return Ok(()) };
-    let (worker, earlier) = (service.clone(), stored.clone());
+    let (worker, earlier) = (service.clone(), stored.clone().unwrap_or_default());
     let held = blocking::run(move || find(&worker, exam, &earlier)).await??;
-    if held != stored {
+    if Some(&held).filter(|held| **held != Held::default()) != stored.as_ref() {
         let command = SubjectCommand::HeldMarks(HeldMarksCommand::Hold(exam, held));
         service
             .centre

@@ -148,7 +148,7 @@ operations! {
     Post "/api/v1/exams/{exam}/colleagues", Officers,
     SetColleagues { exam: String } with Colleagues => Decided;
 
-    /// Gives a test to another examiner. Its former owner and colleagues lose it.
+    /// Gives a test to another examiner. Its former owner and colleagues lose it, and her other open tests of its people.
     Post "/api/v1/exams/{exam}/owner", Officers,
     GiveTest { exam: String } with NewOwner => Decided;
 }

@@ -61,8 +61,7 @@ impl Handler for RenewSlips {
         });
         if before.is_empty() {
             return Err(ServiceError::conflict(
-                "no slip was renewed, because none of this test's slips is its owner's. If the test was given to her, \
-                 ask officers to give her the former owner's open tests of this class too",
+                "no slip was renewed, because this test's slips are another examiner's; ask that examiner or an officer",
             ));
         }
         let renew = SubjectCommand::Examiners(ExaminerCommand::RenewSlips(exam.id()));

@@ -25,6 +25,7 @@ use crate::{
         },
         effects::{Changes, Outcome},
         rejection::Rejection,
+        wording::list,
     },
     rules::Rules,
     state::State,
@@ -68,7 +69,8 @@ pub enum ExaminerCommand {
     SetOptions(ExamId, TestOptions) = 4,
     /// Replaces a test's further examiners. It is an act.
     SetColleagues(ExamId, BTreeSet<ExaminerId>) = 5,
-    /// Gives a test to another examiner, and removes its colleagues. It is an act that only officers approve.
+    /// Gives a test and the other open tests of its people to another examiner, and removes their colleagues. It is an
+    /// act that only officers approve.
     Give(ExamId, ExaminerId) = 6,
     /// Like [`SlipCommand::Renew`], for all of [`State::own_slips`].
     RenewSlips(ExamId) = 7,
@@ -127,7 +129,11 @@ impl Rules for ExaminerCommand {
                     .difference(held)
                     .try_for_each(|one| check_newcomer(state, *exam, *one))
             }
-            Self::Give(exam, to) => check_newcomer(state, *exam, *to),
+            Self::Give(exam, to) => {
+                check_newcomer(state, *exam, *to)?;
+                let mut others = state.tests_given_with(*exam, *to).into_iter();
+                others.try_for_each(|other| check_newcomer(state, other, *to))
+            }
         }
     }
 
@@ -224,7 +230,15 @@ impl Rules for ExaminerCommand {
                 let names: Vec<_> = colleagues.iter().map(|one| state.examiner_name(*one)).collect();
                 format!("{} is also run by {}", test(exam), names.join(", "))
             }
-            Self::Give(exam, to) => format!("{} goes to {}", test(exam), state.examiner_name(*to)),
+            Self::Give(exam, to) => {
+                let gift = format!("{} goes to {}", test(exam), state.examiner_name(*to));
+                let others = list(state.tests_given_with(*exam, *to).iter().map(test));
+                if others.is_empty() {
+                    gift
+                } else {
+                    format!("{gift}, with the other open tests of its people: {others}")
+                }
+            }
             Self::RenewSlips(exam) => test(exam),
         }
     }
@@ -264,14 +278,16 @@ fn give(
     at: Instant,
     changes: &mut Changes,
 ) -> Result<(), Rejection> {
-    let mut test = known_test(state, exam)?.clone();
-    state.hand_over_people(exam, to, at, changes);
-    state.expose_slips(exam, at, changes);
-    state.note_former_owner(exam, test.owner, changes);
-    (test.owner, test.colleagues) = (to, BTreeSet::new());
-    state.subjects.examiners.tests.hold(exam, test);
-    state.send_test(exam, at, changes);
-    state.queue_for_rulings(exam, at, changes);
+    for exam in std::iter::once(exam).chain(state.tests_given_with(exam, to)) {
+        let mut test = known_test(state, exam)?.clone();
+        state.hand_over_people(exam, to, changes);
+        state.expose_slips(exam, at, changes);
+        state.note_former_owner(exam, test.owner, changes);
+        (test.owner, test.colleagues) = (to, BTreeSet::new());
+        state.subjects.examiners.tests.hold(exam, test);
+        state.send_test(exam, at, changes);
+        state.queue_for_rulings(exam, at, changes);
+    }
     Ok(())
 }
 

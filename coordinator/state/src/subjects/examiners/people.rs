@@ -1,7 +1,7 @@
 //! Whose a test's people are. A candidate number has one owner, because its access code opens all its tests.
 //!
-//! A number can still be in another owner's test: version 0.8.0 copied numbers, and officers give tests away. Such a test
-//! can be held and marked, but gives no power over the number's code.
+//! A number can still be in another owner's test: version 0.8.0 copied numbers, and a closed test stays behind when
+//! officers give its class away. Such a test can be held and marked, but gives no power over the number's code.
 
 use std::collections::BTreeSet;
 
@@ -77,34 +77,42 @@ impl State {
         left.map(|(exam, _)| exam).collect()
     }
 
-    /// Settles whose the people of a test are, before it goes to the owner `to`. They go with it, unless its present owner
-    /// has another test with them that is not closed, because she must still be able to replace their codes for that one.
-    pub(super) fn hand_over_people(
-        &mut self,
-        exam: ExamId,
-        to: ExaminerId,
-        at: Instant,
-        changes: &mut Changes,
-    ) {
+    /// Returns the other tests that go to the owner `to` with `exam`: the open ones of its owner that share a person with
+    /// it, or with each other. One code opens them all, so two owners could each sign in to the other's.
+    pub(super) fn tests_given_with(&self, exam: ExamId, to: ExaminerId) -> Vec<ExamId> {
+        let owner_of = |exam| self.test(exam).map(|test| test.owner);
+        if self.level() < OWNED_NUMBERS_LEVEL || owner_of(exam) == Some(to) {
+            return Vec::new();
+        }
+        let is_open =
+            |exam| self.editions(exam).next().is_none() || self.unclosed_sittings(exam).next().is_some();
+        let (mut found, mut unread) = (BTreeSet::from([exam]), vec![exam]);
+        while let Some(next) = unread.pop() {
+            let people = self.own_people(next).into_iter();
+            let others: BTreeSet<_> = people.flat_map(|id| self.exams_of(id)).copied().collect();
+            for other in others {
+                if owner_of(other) == owner_of(exam) && is_open(other) && found.insert(other) {
+                    unread.push(other);
+                }
+            }
+        }
+        found.into_iter().filter(|one| *one != exam).collect()
+    }
+
+    /// Makes the numbers of a test's people belong to that test, so that they go with it to the owner `to`.
+    pub(super) fn hand_over_people(&mut self, exam: ExamId, to: ExaminerId, changes: &mut Changes) {
+        if self.level() >= OWNED_NUMBERS_LEVEL && self.test(exam).is_some_and(|test| test.owner != to) {
+            for id in self.own_people(exam) {
+                self.move_number(id, exam, changes);
+            }
+        }
+    }
+
+    /// Returns the people of a test whose numbers are its owner's.
+    fn own_people(&self, exam: ExamId) -> Vec<CandidateId> {
         let owner = self.test(exam).map(|test| test.owner);
-        if self.level() < OWNED_NUMBERS_LEVEL || owner == Some(to) {
-            return;
-        }
         let people = self.registered_after(exam, CandidateId(0));
-        let hers: Vec<_> = people.filter(|id| self.owner_of_number(*id) == owner).collect();
-        let mut keeping = BTreeSet::new();
-        for id in hers {
-            let stays_in = self.exams_of(id).iter().copied().find(|other| {
-                *other != exam
-                    && self.side_of_exam(*other) == self.side_of_exam(exam)
-                    && self.editions(*other).next().is_none()
-            });
-            keeping.extend(stays_in);
-            self.move_number(id, stays_in.unwrap_or(exam), changes);
-        }
-        for test in keeping {
-            self.expose_slips(test, at, changes);
-        }
+        people.filter(|id| self.owner_of_number(*id) == owner).collect()
     }
 
     /// Makes a reserved number belong to `exam`, by splitting its range.

@@ -1,5 +1,7 @@
 //! What the wall lets through, tried with the commands themselves.
 
+mod people;
+
 use exams::Patch;
 use protocol::{
     exam::{ExamId, batch_of},
@@ -277,100 +279,6 @@ fn give(state: &mut State, test: Held, to: ExaminerId) {
     }
 }
 
-/// Registers somebody without a district, so that they can be in tests that have the same time.
-fn enrol(test: Held, id: CandidateId, code_hash: Option<Hash>) -> Command {
-    let patch = Patch {
-        name: Some("N".into()),
-        ..Patch::default()
-    };
-    of_exam(ExamCommand::Register(
-        test.exam(),
-        vec![Entry { id, code_hash, patch }],
-    ))
-}
-
-#[test]
-fn a_copy_that_an_older_version_stored_gives_no_power_over_its_numbers() {
-    let (mut state, [hers, his, _]) = three_sides();
-    let later = hold(&mut state, AS_FARID, Some(FARID), "test-later");
-    let colleagues = |all: &[ExaminerId]| {
-        let command = ExaminerCommand::SetColleagues(hers.exam(), all.iter().copied().collect());
-        decide(Act::Subject(SubjectCommand::Examiners(command)))
-    };
-    let id = hers.person;
-    let note = |test: Held, id| {
-        let row = ListRow {
-            id: "S1".into(),
-            columns: Vec::new(),
-        };
-        let note = ClassListCommand::Note(test.exam(), vec![(id, row)]);
-        Command::Subject(SubjectCommand::ClassLists(note))
-    };
-    let renew = || Command::Subject(SubjectCommand::Slips(SlipCommand::Renew(id)));
-    for (by, command) in [
-        (AS_ESHA, enrol(hers, id, Some(Hash::ZERO))),
-        (AS_ESHA, colleagues(&[FARID])),
-        (AS_FARID, note(his, id)),
-        (AS_FARID, enrol(his, id, None)),
-        (AS_ESHA, colleagues(&[])),
-        (AS_FARID, renew()),
-    ] {
-        issue(&mut state, by, command).unwrap();
-    }
-    assert_eq!(state.person_with_id(FARID, "S1"), Some(id));
-
-    issue(&mut state, "ops", Command::FinishUpgrade { level: 13 }).unwrap();
-    for command in [
-        renew(),
-        enrol(his, id, Some(Hash([1; 32]))),
-        enrol(later, id, None),
-    ] {
-        refused(&state, AS_FARID, command, "from another examiner");
-    }
-    refused(
-        &state,
-        AS_OFFICER,
-        enrol(later, id, None),
-        "from another examiner",
-    );
-    assert_eq!(state.own_slips(his.exam()).count(), 0);
-    assert_eq!(state.person_with_id(FARID, "S1"), None);
-    for (by, command) in [
-        (AS_FARID, enrol(his, id, None)),
-        (AS_FARID, note(later, later.person)),
-        (AS_FARID, enrol(later, later.person, Some(Hash::ZERO))),
-        (AS_ESHA, renew()),
-    ] {
-        issue(&mut state, by, command).unwrap();
-    }
-    assert_eq!(state.person_with_id(FARID, "S1"), Some(later.person));
-}
-
-#[test]
-fn people_go_with_a_given_test_unless_its_owner_still_has_an_open_one_with_them() {
-    let (mut state, [first, ..]) = three_sides();
-    issue(&mut state, "ops", Command::FinishUpgrade { level: 13 }).unwrap();
-    let second = hold(&mut state, AS_ESHA, Some(ESHA), "test-second");
-    let reserve = own(ExaminerCommand::ReserveNumbers(first.exam(), 3));
-    let Ok(Outcome::Numbers(start)) = issue(&mut state, AS_ESHA, reserve) else {
-        panic!("no number was reserved");
-    };
-    let people = [0, 1, 2].map(|place| CandidateId(start.0 + place));
-    for (test, id) in people
-        .map(|id| (first, id))
-        .into_iter()
-        .chain([(second, people[1])])
-    {
-        issue(&mut state, AS_ESHA, enrol(test, id, Some(Hash::ZERO))).unwrap();
-    }
-    let issuers = |state: &State| [ESHA, FARID].map(|who| people.map(|id| state.issues_slip(who, id)));
-    give(&mut state, first, FARID);
-    assert_eq!(issuers(&state), [[false, true, false], [true, false, true]]);
-    assert!(state.has_exposed_slips(first.exam()) && state.has_exposed_slips(second.exam()));
-    give(&mut state, second, FARID);
-    assert_eq!(issuers(&state), [[false; 3], [true; 3]]);
-}
-
 #[test]
 fn an_examiner_keeps_only_her_own_papers_and_only_in_her_own_bank() {
     let mut state = with_examiners().state;
@@ -414,4 +322,63 @@ fn an_examiner_keeps_only_her_own_papers_and_only_in_her_own_bank() {
             "not uploaded for this bank",
         );
     }
+}
+
+#[test]
+fn the_upgrade_has_each_shown_test_checked_once_for_late_answers() {
+    let (mut state, [shown, ..]) = three_sides();
+    state.show_test(
+        shown.exam(),
+        None,
+        Instant(1),
+        &mut crate::model::effects::Changes::default(),
+    );
+    let upgrade = || Command::FinishUpgrade { level: 13 };
+    issue(&mut state, "ops", upgrade()).unwrap();
+    assert_eq!(Vec::from_iter(state.tests_with_held_marks()), [shown.exam()]);
+    let nobody = crate::held_marks::HeldMarksCommand::Hold(shown.exam(), crate::held_marks::Held::default());
+    issue(
+        &mut state,
+        "coordinator",
+        Command::Subject(SubjectCommand::HeldMarks(nobody)),
+    )
+    .unwrap();
+    issue(&mut state, "ops", upgrade()).unwrap();
+    assert_eq!(state.tests_with_held_marks().count(), 0);
+}
+
+#[test]
+fn a_tests_receipts_name_a_portal_only_once_officers_have_approved_it() {
+    use crate::portal::{Portal, PortalCommand};
+    let ((mut state, [test, ..]), url) = (three_sides(), "https://results.example.org");
+    issue(&mut state, "ops", Command::FinishUpgrade { level: 13 }).unwrap();
+    let invite = PortalCommand::SetPortal(Portal {
+        url: url.into(),
+        ca_certificate: String::new(),
+        is_offline: false,
+        takes_objections: true,
+    });
+    issue(
+        &mut state,
+        "ops",
+        Command::Subject(SubjectCommand::Portal(invite)),
+    )
+    .unwrap();
+    let named = |state: &mut State| {
+        state.send_test(
+            test.exam(),
+            Instant(1),
+            &mut crate::model::effects::Changes::default(),
+        );
+        state.test_notice(test.exam()).unwrap().marks_url
+    };
+    for officer in ["Asha", "Balu"] {
+        assert_eq!(named(&mut state), None);
+        let act = Act::Subject(SubjectCommand::Portal(PortalCommand::ApproveLinks(
+            [url.into()].into(),
+        )));
+        let officer = Some(officer.into());
+        issue(&mut state, AS_OFFICER, Command::Decide { act, officer }).unwrap();
+    }
+    assert_eq!(named(&mut state).as_deref(), Some(url));
 }

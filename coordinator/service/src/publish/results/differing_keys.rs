@@ -1,7 +1,7 @@
 //! Finds questions that appear in two papers of a closed exam with different right answers. One of the two shifts would
 //! then be marked wrongly. Blocks the thread.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use papers::answer_key::{ItemStatus, words};
 use protocol::{
@@ -60,6 +60,31 @@ pub(super) fn find(
             .then(|| (format!("{}:{}", paper.paper, other.item), text))
     });
     Ok(differing.collect())
+}
+
+/// Collects the keys of several exams, to find the questions that they marked differently.
+#[derive(Default)]
+pub(super) struct AcrossExams {
+    /// The fingerprints of each question's first key, by its identity. `None` stands for a cancelled question.
+    first: HashMap<u64, Option<Vec<u64>>>,
+    pub(super) differing: BTreeSet<u64>,
+}
+
+impl AcrossExams {
+    /// Adds a paper's keys as `inputs` has them. `identities` has a number for each question that is the same in all papers.
+    pub(super) fn add(&mut self, paper: &Paper, identities: &BTreeMap<ItemNo, u64>, inputs: &Inputs) {
+        for item in &paper.items {
+            let Some(&identity) = identities.get(&item.no) else {
+                continue;
+            };
+            let own = right_answer(paper, item, inputs).map(|one| one.fingerprints);
+            let first = self.first.entry(identity).or_insert_with(|| own.clone());
+            let mut prints = own.iter().flatten();
+            if *first != own && !prints.any(|print| first.iter().flatten().any(|one| one == print)) {
+                self.differing.insert(identity);
+            }
+        }
+    }
 }
 
 struct RightAnswer {

@@ -14,8 +14,11 @@ use results::report::{
 use state::class_lists::ListRow;
 
 use self::choice::{Choice, Chosen};
-use super::{inputs, sheets::Sheets, topics, view::View};
-use crate::{Caller, Handler, Service, ServiceError, blocking, lookup, prepare::questions::Identities};
+use super::{differing_keys::AcrossExams, inputs, sheets::Sheets, topics, view::View};
+use crate::{
+    Caller, Handler, Service, ServiceError, blocking, lookup,
+    prepare::{papers::publish, questions::Identities},
+};
 
 impl Handler for ListReportChoices {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
@@ -45,8 +48,14 @@ fn report(service: &Service, caller: &Caller, asked: &GetReport) -> Result<Exams
     let topics = asked.topics.as_deref().map(exams::fold);
     let mut builder = Builder::new(kind(&kinds, topics.as_deref())?, matching);
     let mut identities = Identities::default();
+    let mut keys = (asked.gain == Some(true)).then(AcrossExams::default);
     for exam in &choice.exams {
-        add(service, (&mut builder, &mut identities), &choice, exam)?;
+        add(
+            service,
+            (&mut builder, &mut identities, keys.as_mut()),
+            &choice,
+            exam,
+        )?;
     }
     let grouping = asked.groups.as_deref().filter(|name| !name.is_empty());
     let report = if asked.gain == Some(true) {
@@ -56,6 +65,13 @@ fn report(service: &Service, caller: &Caller, asked: &GetReport) -> Result<Exams
     };
     let report = report.map_err(|why| ServiceError::bad_request(why.0))?;
     let mut notes = report.notes();
+    let differing = keys.map_or(0, |keys| keys.differing.len());
+    notes.extend((differing > 0).then(|| {
+        format!(
+            "The tests do not have the same key for {}, so a gain may come from a correction that left a test out.",
+            counted(differing, "question", "questions")
+        )
+    }));
     let left_out = [
         (
             choice.open_sittings,
@@ -105,7 +121,7 @@ fn kind<'a>(kinds: &Kinds, asked: Option<&'a str>) -> Result<&'a str, ServiceErr
 
 fn add(
     service: &Service,
-    (builder, identities): (&mut Builder, &mut Identities),
+    (builder, identities, mut keys): (&mut Builder, &mut Identities, Option<&mut AcrossExams>),
     choice: &Choice,
     exam: &Chosen,
 ) -> Result<(), ServiceError> {
@@ -119,7 +135,15 @@ fn add(
     let view = View::new(sheets, inputs)?.without_held_marks(service)?;
     let mut papers = topics::papers_of(service, &view)?;
     for (name, facts) in &mut papers {
-        facts.fingerprints = identities.of_paper(service, lookup::paper_ref(name)?);
+        let paper = lookup::paper_ref(name)?;
+        facts.fingerprints = identities.of_paper(service, paper);
+        if let Some(keys) = &mut keys {
+            keys.add(
+                &publish::opened(service, paper)?,
+                &facts.fingerprints,
+                &view.inputs,
+            );
+        }
     }
     let (entries, manifest) = (view.sheets.table.entries(), view.sheets.manifest());
     let lists: HashMap<_, _> = service.centre.read(|state| {

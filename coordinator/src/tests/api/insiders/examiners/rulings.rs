@@ -117,6 +117,11 @@ async fn a_correction_reaches_closed_planned_and_future_tests_and_the_last_one_w
     assert_eq!(board.shown_state(&other).await, json!([true, true]));
     assert_eq!(board.read(|state| state.publications(other.id()).count()), 2);
     assert_eq!(board.doubted(ESHA).await, json!([]));
+    for (test, differs) in [(&other, false), (&kept, true)] {
+        let path = format!("report?gain=true&exams={},{}", pre.name, test.name);
+        let notes = board.get(ESHA, &path).await.unwrap()["notes"].to_string();
+        assert_eq!(notes.contains("same key for 1 question"), differs, "{notes}");
+    }
 
     // A drop leaves the keys as they are, also in the test that was left out.
     board.rule_in(ESHA, &post, "", "item,dropped\n2,yes\n").await;

@@ -69,9 +69,9 @@ pub(crate) async fn activate(plan: &Plan, name: &str, invitation: &str) -> Resul
     succeeded(&ctl(plan, name, &command, &format!("{typed}{code}\n")).await?)
 }
 
-/// Returns whether the first officer has begun to activate their account.
-pub(crate) fn is_first_activated(plan: &Plan) -> bool {
-    file(plan, NAMES[0], "json").exists()
+/// Returns the file with the first officer's session, once there is one.
+pub(crate) fn first_session(plan: &Plan) -> Option<PathBuf> {
+    Some(file(plan, NAMES[0], "token")).filter(|path| path.exists())
 }
 
 /// Runs `command` under the account `name`, and returns the JSON that it prints.

@@ -49,7 +49,7 @@ fn rows(list: &Value) -> &[Value] {
 
 /// Runs a command that an engineer may not give. The operators' token can do so only until the sample has its officers.
 pub(crate) async fn ask_as_board(system: &mut System, command: &[&str]) -> anyhow::Result<Value> {
-    if officers::is_first_activated(&system.plan) {
+    if officers::first_session(&system.plan).is_some() {
         officers::ask(&system.plan, officers::NAMES[0], command).await
     } else {
         system.ask(command).await

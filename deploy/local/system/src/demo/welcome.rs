@@ -7,6 +7,7 @@ use serde_json::Value;
 
 use crate::{
     demo::{
+        officers,
         plan::{DISTRICTS, Plan, TRAINING, VENUE},
         sample::{FIRST_HALL, published},
         sign_ins::{self, of_district},
@@ -73,6 +74,13 @@ pub(crate) fn words(plan: &Plan, staff: &str) -> anyhow::Result<String> {
             text,
             "  {line:<width$}  {what}",
             width = width.unwrap_or_default()
+        )?;
+    }
+    if let Some(session) = officers::first_session(plan) {
+        let session = session.display();
+        writeln!(
+            text,
+            "\n`ctl` acts as an engineer. For an officer's commands, add --token-file {session}"
         )?;
     }
     writeln!(

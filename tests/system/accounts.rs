@@ -265,7 +265,6 @@ async fn strict_mode_takes_the_exam_from_the_shared_token(
     let context = ContextFile::read(&cluster.plan.coordinator(1).data)?.context("ops.json")?;
     cluster.file("operator", context.token)?;
     let operator = Person::new(cluster, "operator");
-    both(officers, "cluster strict on").await?;
     operator.ctl("node list").await?;
     for command in ["exam create other --title Other", "cluster strict off"] {
         refused(operator.ctl(command).await, "strict mode")?;

@@ -45,6 +45,7 @@ mod reconciliation;
 mod registry;
 pub(crate) mod replay;
 mod sites;
+mod strict_mode;
 mod subjects;
 mod tallies;
 mod years;

@@ -22,7 +22,8 @@ pub(crate) enum ClusterCommand {
     Context,
     /// Turns strict mode on or off; takes two officers
     ///
-    /// In strict mode the token in ops.json has only the role engineer, and officers must sign in.
+    /// In strict mode the token in ops.json has only the role engineer, and officers must sign in. It turns itself on once two
+    /// officers have signed in.
     Strict {
         /// Turn strict mode on or off
         #[arg(value_parser = ["on", "off"])]

@@ -8,6 +8,7 @@ use protocol::time::Instant;
 use serde::{Deserialize, Serialize};
 
 use crate::{
+    Account,
     model::{
         bounds::text,
         command::{
@@ -113,6 +114,8 @@ tables! {
         tries: Table<Number, Vec<(Try, Instant)>> = Table::new(93_u8),
         /// The hashed network addresses from which each account has signed in, with the most recent last.
         places: Table<Number, Vec<u64>> = Table::new(94_u8),
+        /// The account numbers of the first two officers who signed in with an authenticator from level 13 on.
+        proven_officers: Table<(), Vec<u64>> = Table::new(96_u8),
     }
 }
 
@@ -140,6 +143,29 @@ impl State {
         } else {
             Admission::Open
         }
+    }
+
+    /// Records a sign-in with an authenticator, and turns strict mode on once two officers have shown that they can sign
+    /// in. That happens only once, so the mode stays off if two officers turn it off afterwards.
+    pub(crate) fn begin_strict_mode_if_due(&mut self, name: &str, changes: &mut Changes) {
+        let is_officer = |account: &&Account| account.profile.is_officer() && account.credentials.is_some();
+        let Some(officer) = self.account(name).ok().filter(is_officer) else {
+            return;
+        };
+        let held = self.subjects.access.proven_officers.get(&());
+        let mut proven = held.cloned().unwrap_or_default();
+        if self.level() < 13 || proven.len() >= 2 || proven.contains(&officer.number) {
+            return;
+        }
+        proven.retain(|number| {
+            self.account_by_number(*number)
+                .is_some_and(|one| is_officer(&one))
+        });
+        proven.push(officer.number);
+        if proven.len() >= 2 {
+            self.registry.access.strict.put(changes, (), true);
+        }
+        self.subjects.access.proven_officers.put(changes, (), proven);
     }
 
     fn other_tries(&self, this: &Try, now: Instant) -> impl Iterator<Item = (Try, Instant)> {

@@ -223,18 +223,21 @@ async fn a_second_officer_ends_all_that_one_could_do_alone() {
         "invitation is wrong",
     );
     refused(board.get("asha", "me").await, "session has ended");
-    board
-        .with_new_app("asha", "sign-in", json!({ "password": PASSWORD }))
-        .await;
-    assert!(board.speaks_of_two(&console, "/people").await);
-    for who in ["asha", "ops"] {
+    let cannot_act_alone = async |board: &Board, who| {
         refused(board.get(who, "one-pc/key").await, "neither is given out");
         refused(board.get(who, "one-pc/backup").await, "neither is given out");
         refused(board.send(who, "accounts/bala/remove", "").await, "one of two");
         let later = json!({ "at": Board::now() + 3_600_000 });
         refused(board.post(who, "one-pc/time", later).await, "confirmed already");
-    }
+    };
+    cannot_act_alone(&board, "ops").await;
     board.send("ops", "papers/1v1/release", "").await.unwrap_err();
+    board
+        .with_new_app("asha", "sign-in", json!({ "password": PASSWORD }))
+        .await;
+    assert!(board.speaks_of_two(&console, "/people").await);
+    cannot_act_alone(&board, "asha").await;
+    refused(board.get("ops", "exams/tet/slips").await, "strict mode");
     assert_eq!(
         board.send("asha", "papers/1v1/release", "").await.unwrap()["done"],
         false

@@ -35,7 +35,13 @@ impl State {
             } => registry
                 .access
                 .set_credentials(name, *generation, credentials, changes),
-            Command::SignIn { name, totp_step } => registry.access.sign_in(name, *totp_step, changes),
+            Command::SignIn { name, totp_step } => {
+                let outcome = registry.access.sign_in(name, *totp_step, changes)?;
+                if totp_step.is_some() {
+                    self.begin_strict_mode_if_due(name, changes);
+                }
+                Ok(outcome)
+            }
             Command::SignOut(name) => registry.access.sign_out(name, changes),
             Command::NoteRefusal { .. } | Command::NoteHallSheets(_) => Ok(Outcome::Done),
             Command::ClaimProblem { problem, by } => self.duty.add_claim(problem, by, at, changes),

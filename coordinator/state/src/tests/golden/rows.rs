@@ -195,6 +195,8 @@ const OTHER_ROWS: &[&str] = &[
     "56 000003e9, 01 fde9f58b102e49bb27",
     "59 00000001, 01 08 3a30 00x6",
     "5a 00000001 00x7 07, 01 01 02 0161 c8 01 014d",
+    // The officers whose sign-ins turned strict mode on.
+    "60, 01 02 01 02",
     // A venue's reopenings.
     "7c 0001 00x7 03, 01 05 00",
     // What is retired in a district.

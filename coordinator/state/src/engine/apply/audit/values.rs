@@ -164,6 +164,10 @@ impl Reader<'_> {
             } => {
                 self.marks((*sitting, *item), marker, marks.iter().map(|(script, _)| *script));
             }
+            Command::SignIn { .. } => {
+                let mode = if state.is_strict() { "on" } else { "off" };
+                self.put("installation".to_owned(), [("strict mode", mode.into())]);
+            }
             Command::RenameDistrict { district, .. } => self.put(
                 format!("district {district}"),
                 [("name", state.district(*district)?.name.clone())],

@@ -332,6 +332,7 @@ async fn after_a_restore_a_test_waits_and_admits_those_whom_its_list_lacks() {
         Site::invited_by(&board).await,
         closing_itself(&board, "Quiz").await,
     );
+    let next_lost = test.people[1] + 1;
     let fork = HistoryCommand::Fork(
         board.read(state::State::history_id),
         History::new(HistoryId(7), Instant(Board::now())),
@@ -339,11 +340,15 @@ async fn after_a_restore_a_test_waits_and_admits_those_whom_its_list_lacks() {
     board
         .propose(Command::Subject(SubjectCommand::Histories(fork)))
         .await;
-    // The first lost number goes to a person of another examiner.
     let (later, [early, after, never]) = (
         board.hold(FARID, "Later", QUIZ).await,
         [900_001, 900_002, 900_003],
     );
+    assert!(
+        later.people[0] > next_lost + 1_000_000,
+        "lost numbers are skipped"
+    );
+    // Version 0.8.0 gave a lost number to a person of another examiner.
     let taken = later.people[0];
     board.answer(&test, &[RIGHT, WRONG]).await;
     for id in [taken, early, after, never] {

@@ -127,7 +127,15 @@ impl Rules for OfficerResetCommand {
             Self::Cancel(_) => {
                 state.subjects.officer_resets.announced.remove(changes, &number);
             }
-            Self::Finish(_) => state.carry_out(&self.reset(), &[MACHINE], at, changes)?,
+            Self::Finish(name) => {
+                state.carry_out(&self.reset(), &[MACHINE], at, changes)?;
+                // One approver gives an invitation without a holder, which the operators' token could fetch.
+                state.registry.access.update(name, changes, |account| {
+                    if let Some(invitation) = &mut account.invitation {
+                        invitation.officers = vec![MACHINE.into()];
+                    }
+                })?;
+            }
         }
         Ok(Outcome::Done)
     }

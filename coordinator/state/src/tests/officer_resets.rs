@@ -6,7 +6,7 @@ use super::{
 };
 use crate::{
     AccessChange, LEVEL, SubjectCommand,
-    officer_resets::{DELAY_MS, OfficerResetCommand},
+    officer_resets::{DELAY_MS, MACHINE, OfficerResetCommand},
 };
 
 fn step(make: fn(String) -> OfficerResetCommand) -> Command {
@@ -35,7 +35,9 @@ fn an_announcement_allows_one_reset_after_two_days() {
     let (mut world, due) = announced();
     let finished = [due.plus_ms(-1), due, due].map(|at| finishes(&mut world, at));
     assert_eq!(finished, [false, true, false]);
-    assert!(world.state.account("Bala").unwrap().credentials.is_none());
+    let account = world.state.account("Bala").unwrap();
+    assert!(account.credentials.is_none());
+    assert_eq!(account.invitation.as_ref().unwrap().officers, [MACHINE]);
 }
 
 #[test]

@@ -304,7 +304,7 @@ fn board_step(kind: &Kind) -> Option<(String, Text)> {
         Kind::PortalTrouble { .. } => Some(("/portal".into(), t("common.details"))),
         Kind::OfficerReset { account, .. } => Some((
             format!("/people/accounts/{}", account.percent_encoded()),
-            t("problems.open_it"),
+            t("common.details"),
         )),
         Kind::LinksNotApproved { .. } => Some(("/portal#links".into(), t("common.details"))),
         Kind::ResultOutdated { exam, .. } => {

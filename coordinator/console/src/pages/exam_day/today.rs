@@ -271,6 +271,9 @@ fn headline(overview: &Overview, problems: &[ProblemView<'_>], irregularities: u
         Some(first) if matches!(first.problem.alarm.kind, AlarmKind::BackupTrouble { .. }) => {
             t("today.count_problems_backup").count(count.grouped())
         }
+        Some(first) if matches!(first.problem.alarm.kind, AlarmKind::OfficerReset { .. }) => {
+            t("today.count_problems_reset").count(count.grouped())
+        }
         Some(_) => t("today.count_problems_call_engineer").count(count.grouped()),
     }
 }

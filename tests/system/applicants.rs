@@ -74,7 +74,7 @@ fn spoil(sheet: &mut Worksheet, row: u32) -> anyhow::Result<Bad> {
         }
         1 => {
             sheet.write_number(row, 0, FIRST_NUMBER + row - 1)?;
-            ("", "is in tet already by line")
+            ("name", "which is about the same person by its number")
         }
         2 => {
             sheet.write_string(row, 1, " ")?;

@@ -28,6 +28,7 @@ pub mod codec;
 pub mod computer;
 pub mod deadline;
 pub mod digest;
+pub mod earlier_code;
 pub mod epoch;
 pub mod exam;
 pub mod export;

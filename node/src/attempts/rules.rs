@@ -2,7 +2,6 @@
 //! They change nothing and read no clock. The handle makes the events durable.
 
 mod carried;
-mod earlier_code;
 mod extend;
 mod handed_in;
 mod lock;
@@ -13,7 +12,6 @@ mod start;
 mod submit;
 
 pub use carried::compare_answers;
-pub use earlier_code::may_be_of_earlier_code;
 pub use extend::{
     ExtendRefusal, MINUTES_MAX, MoreTime, decide_board_time, decide_extension, due_by_registration,
 };

@@ -13,6 +13,7 @@ use std::borrow::Cow;
 
 use protocol::{
     choices::Electives,
+    earlier_code::may_be_of_earlier_code,
     epoch::Epoch,
     hash::Hash,
     ids::{CandidateId, DeviceTag, DistrictId, ItemNo, PaperRef, ResponseSeq, Sequence, SittingId},
@@ -26,7 +27,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     attempts::{
-        rules::{AnswerRefusal, may_be_of_earlier_code},
+        rules::AnswerRefusal,
         state::{AttemptState, RecordPosition},
         tokens::StartSecret,
     },

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use protocol::{
-    deadline,
+    deadline, earlier_code,
     epoch::{Epoch, Stays},
     ids::{ItemNo, ResponseSeq},
     merge::{Content, ItemState, Overtaken, Register},
@@ -14,7 +14,7 @@ use protocol::{
     token::Claims,
 };
 
-use super::{earlier_code, is_closed_by_person};
+use super::is_closed_by_person;
 use crate::{
     attempts::state::{AttemptState, RecordPosition},
     feed::Catalogue,

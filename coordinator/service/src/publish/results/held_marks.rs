@@ -159,6 +159,9 @@ fn find(service: &Service, view: &View) -> Result<Holds, ServiceError> {
                     .any(|(_, shown)| Some(shown.live_at) < hold.last)
                 {
                     hold.warning = Some("The right answers had been shown by then.");
+                } else if one.has_earlier_code {
+                    hold.warning =
+                        Some("Some came with a slip that had been replaced, and may be somebody else's.");
                 } else if one.is_handed_in_by_invigilator && !is_unlisted {
                     hold.warning = Some("The invigilator had handed in for them by then.");
                 }

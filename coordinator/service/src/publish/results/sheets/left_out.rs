@@ -7,6 +7,7 @@ use std::{
 
 use exams::{edition::Basis, sheet::SheetAttempt};
 use protocol::{
+    earlier_code,
     hash::Hash,
     ids::{CandidateId, SittingId},
     merge::{LatePolicy, MergedAttempt},
@@ -30,6 +31,8 @@ pub(in crate::publish::results) struct LeftOut {
     /// Whether its sheet has no name. Up to 0.8.0, a closing wrote such a sheet for somebody whom the list lacked.
     pub(in crate::publish::results) is_nameless: bool,
     pub(in crate::publish::results) is_handed_in_by_invigilator: bool,
+    /// Whether some answers came under an access code that was replaced.
+    pub(in crate::publish::results) has_earlier_code: bool,
 }
 
 pub(in crate::publish::results) fn of(
@@ -128,6 +131,11 @@ fn compare(
             last: loaded.read(|_, attempts| last_answer(&attempts.get(id)?)),
             is_nameless,
             is_handed_in_by_invigilator: by == Some(SubmittedBy::Invigilator),
+            has_earlier_code: loaded.read(|_, attempts| {
+                attempts
+                    .get(id)
+                    .is_some_and(|one| earlier_code::has_answers(&one))
+            }),
         };
         found.insert((sitting, id), one);
     }

@@ -298,6 +298,26 @@ async fn hand_in_too_soon(board: &Board, attempt: (u32, u32), by: SubmittedBy) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn answers_under_a_replaced_code_count_only_after_a_warning() {
+    let board = Board::with_examiners().await;
+    let test = board.hold(ESHA, "Quiz", QUIZ).await;
+    board.answer(&test, &[WRONG, WRONG]).await;
+    let (started, attempt) = (board.started(test.sitting), (test.sitting, test.people[0]));
+    let Event::Started { epoch, .. } = started else {
+        unreachable!()
+    };
+    board.close_test(&test).await;
+    let note = protocol::earlier_code::note(&protocol::merge::MergedAttempt::default(), epoch);
+    board.record(0, attempt, Vec::from_iter(note)).await;
+    board.answer_late(attempt.0, attempt.1, RIGHT).await;
+    assert_eq!(totals(&board, &test).await[0], "withheld");
+    let path = test.path("held-marks");
+    let unwarned = board.post(ESHA, &path, json!({ "counts": true }));
+    refused(unwarned.await, "a slip that had been replaced");
+    board.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn answers_after_an_invigilators_hand_in_are_late_but_not_those_after_the_candidates_own() {
     let board = Board::with_examiners().await;
     let (site, test) = (

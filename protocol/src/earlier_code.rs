@@ -3,7 +3,7 @@
 //! late, and count only by a person's decision. A note marks their epoch, because a page that was told of them would
 //! send them again under the new code. Pure.
 
-use protocol::{epoch::Epoch, ids::GrantId, merge::MergedAttempt, record::Event};
+use crate::{epoch::Epoch, ids::GrantId, merge::MergedAttempt, record::Event};
 
 /// The id of the note about epoch 0. The id of each other note adds its epoch's number. It is stored in logs, so never
 /// change it.
@@ -14,7 +14,7 @@ fn note_id(number: u16) -> GrantId {
 }
 
 /// Returns the note that a token of `epoch` has sent such answers, unless the attempt has it.
-pub(super) fn note(attempt: &MergedAttempt, Epoch { number, .. }: Epoch) -> Option<Event> {
+pub fn note(attempt: &MergedAttempt, Epoch { number, .. }: Epoch) -> Option<Event> {
     let id = note_id(number);
     (!attempt.incidents.contains_key(&id)).then(|| Event::Incident {
         id,
@@ -28,5 +28,11 @@ pub(super) fn note(attempt: &MergedAttempt, Epoch { number, .. }: Epoch) -> Opti
 /// epochs before its own.
 pub fn may_be_of_earlier_code(attempt: &MergedAttempt, epoch: Epoch) -> bool {
     let mut notes = attempt.incidents.range(note_id(epoch.number)..=note_id(u16::MAX));
+    notes.next().is_some()
+}
+
+/// Returns whether any answer of the attempt was sent under a replaced access code.
+pub fn has_answers(attempt: &MergedAttempt) -> bool {
+    let mut notes = attempt.incidents.range(note_id(0)..=note_id(u16::MAX));
     notes.next().is_some()
 }

@@ -13,12 +13,17 @@ use crate::{feed::Catalogue, log::AppendError};
 
 const VALID_MS: i64 = 15 * 60_000;
 
-/// Derives the spare code for `entry`. It has the format of an access code, and is typed into the same field.
-pub fn of(district_key: &Hash, candidate: CandidateId, entry: EntryId) -> String {
+/// Derives the spare code for `entry`. It has the format of an access code, and is typed into the same field. It depends
+/// on the candidate's access code, so that a new one ends it too.
+pub fn of(catalogue: &Catalogue, district_key: &Hash, candidate: CandidateId, entry: EntryId) -> String {
+    let code_hash = catalogue
+        .person(candidate)
+        .map_or(Hash::ZERO, |one| one.code_hash);
     let mut bits = [0; 10];
     blake3::Hasher::new_derive_key("pariksha 2026-12 spare code v1")
         .update(district_key.as_bytes())
         .update(&candidate.0.to_be_bytes())
+        .update(code_hash.as_bytes())
         .update(&entry.0)
         .finalize_xof()
         .fill(&mut bits);
@@ -44,7 +49,7 @@ pub async fn redeem(
                 .rfind(|(_, entry)| entry.act == Act::CodeGiven)
                 .cloned()
         })?;
-        let is_right = hashed(&of(&catalogue.telephone_key?, candidate, id)) == hashed(typed);
+        let is_right = hashed(&of(catalogue, &catalogue.telephone_key?, candidate, id)) == hashed(typed);
         (is_right && attempts.when().at.since_ms(entry.at).abs() < VALID_MS).then_some((key, id))
     });
     let Some((key, id)) = given else { return Ok(None) };

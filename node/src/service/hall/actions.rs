@@ -147,12 +147,18 @@ impl Service {
     /// Issues a spare code that signs the candidate in once, within 15 minutes, and only for this sitting.
     pub async fn give_code(&self, who: &Invigilator, key: AttemptKey) -> Result<String, Error> {
         self.admit_entry(who, key.sitting, &[key.candidate])?;
-        let district_key = district_key(&self.deps.feed.catalogue())?;
+        let catalogue = self.deps.feed.catalogue();
+        let district_key = district_key(&catalogue)?;
         self.deps
             .attempts
             .write_entry(key, &who.author(), Act::CodeGiven)
             .await?;
-        Ok(spare_code::of(&district_key, key.candidate, who.request))
+        Ok(spare_code::of(
+            &catalogue,
+            &district_key,
+            key.candidate,
+            who.request,
+        ))
     }
 
     pub(super) fn has_room_for_entries(&self, keys: &[AttemptKey]) -> Result<(), Error> {

@@ -103,6 +103,23 @@ async fn a_tests_code_reaches_only_its_own_people_and_no_other_code_does() {
 }
 
 #[tokio::test]
+async fn a_new_access_code_ends_a_spare_code() {
+    let school = School::with_tests().await;
+    let node = &school.node;
+    let hall = school.sign_in_to(&test_hall("test-a"), today(), 0).await.unwrap();
+    let who = school.who(&hall, new_id());
+    let code = school.service.give_code(&who, key(11, 11)).await.unwrap();
+    let (catalogue, id) = (node.feed.catalogue(), CandidateId(11));
+    for exam in catalogue.exams_of(id) {
+        let mut renewed = catalogue.entrant(exam, id).unwrap().clone();
+        renewed.candidate.code_hash = Hash([7; 32]);
+        node.receive(Document::Entrants(EntrantsPage::new(exam, 0, vec![renewed])));
+    }
+    assert_eq!(node.sign_in(11, &code).await.status, 401);
+    school.stop().await;
+}
+
+#[tokio::test]
 async fn a_spare_code_opens_only_the_sitting_for_which_it_was_given() {
     let school = School::with_tests().await;
     let node = &school.node;

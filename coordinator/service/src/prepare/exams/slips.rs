@@ -54,7 +54,13 @@ impl Handler for RenewSlips {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let exam = lookup::exam(&service, &self.exam)?;
         // An invigilator can let anybody sign in, so that code goes first. The new slips then end such sign-ins too.
-        Box::pin(test_sheets::replace_codes(&service, &caller, &exam)).await?;
+        let tests: Vec<_> = service.centre.read(|state| {
+            let all = state.tests_renewed_with(exam.id()).into_iter();
+            all.filter_map(|id| state.exam(id).cloned()).collect()
+        });
+        for test in &tests {
+            Box::pin(test_sheets::replace_codes(&service, &caller, test)).await?;
+        }
         let before: Vec<_> = service.centre.read(|state| {
             let all = state.own_slips(exam.id());
             all.map(|id| (id, present_code(&service, state, id))).collect()

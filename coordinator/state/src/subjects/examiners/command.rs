@@ -202,7 +202,9 @@ impl Rules for ExaminerCommand {
                 for id in state.own_slips(*exam).collect::<Vec<_>>() {
                     SlipCommand::Renew(id).apply(state, by, at, changes)?;
                 }
-                state.subjects.examiners.exposed.remove(changes, exam);
+                for test in state.tests_renewed_with(*exam) {
+                    state.subjects.examiners.exposed.remove(changes, &test);
+                }
             }
         }
         Ok(Outcome::Done)

@@ -52,12 +52,28 @@ impl State {
         })
     }
 
-    /// Whether somebody who does not run a test could have printed a slip of it that still works.
+    /// Whether somebody who does not run a test could have printed a slip of it that still works. While the test is open,
+    /// its invigilators' code counts too, which renewing single slips does not replace.
     pub fn has_exposed_slips(&self, exam: ExamId) -> bool {
         self.subjects.examiners.exposed.get(&exam).is_some_and(|since| {
+            let is_open = self.unclosed_sittings(exam).next().is_some();
             self.own_slips(exam)
-                .any(|id| self.slip_renewed(id).is_none_or(|renewed| renewed < *since))
+                .any(|id| is_open || self.slip_renewed(id).is_none_or(|renewed| renewed < *since))
         })
+    }
+
+    /// Returns the tests that new codes for the people of `exam` secure: itself, and its owner's exposed tests that have
+    /// no other people.
+    pub fn tests_renewed_with(&self, exam: ExamId) -> BTreeSet<ExamId> {
+        let people: BTreeSet<_> = self.own_slips(exam).collect();
+        let mut all: BTreeSet<_> = people.iter().flat_map(|id| self.exams_of(*id)).copied().collect();
+        all.retain(|other| {
+            self.subjects.examiners.exposed.contains(other)
+                && self.side_of_exam(*other) == self.side_of_exam(exam)
+                && self.own_slips(*other).all(|id| people.contains(&id))
+        });
+        all.insert(exam);
+        all
     }
 
     pub(crate) fn expose_slips(&mut self, exam: ExamId, at: Instant, changes: &mut Changes) {

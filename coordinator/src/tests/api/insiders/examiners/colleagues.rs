@@ -76,8 +76,22 @@ async fn a_colleagues_copy_has_other_numbers_and_her_removal_offers_new_codes() 
 
     board.answer(&first, &[RIGHT, RIGHT]).await;
     board.close_test(&first).await;
+    for id in &first.people {
+        let renew = format!("candidates/{id}/slip");
+        board.post(ESHA, &renew, json!({})).await.unwrap();
+    }
+    assert!(
+        offers_new_codes(&board, ESHA, &later).await,
+        "he has its hall code"
+    );
+    let hall_code = async || {
+        let mut made = board.send(ESHA, &later.path("hall-sheets"), "").await.unwrap();
+        made["sheets"][0]["code"].take()
+    };
+    let printed = hall_code().await;
     let renewed = board.post(ESHA, &first.path("new-codes"), json!({})).await;
     assert_eq!(renewed.unwrap(), json!(first.people));
+    assert_ne!(hall_code().await, printed);
     for test in [&first, &later] {
         let new = codes(&board, ESHA, test).await;
         assert!(new.iter().all(|code| code.is_string() && !known.contains(code)));

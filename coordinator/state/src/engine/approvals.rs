@@ -24,6 +24,8 @@ use crate::{
 
 /// The level from which each approval of a move checks for clashes.
 const CHECKED_MOVES_LEVEL: u16 = 13;
+/// The level from which the reset of an account ends its requests.
+const DROPPED_REQUESTS_LEVEL: u16 = 13;
 
 /// An approval that has passed its checks.
 pub(super) enum Approval<'a> {
@@ -244,6 +246,25 @@ impl State {
         }
         self.update_shares_after(act, changes);
         self.drop_settled_resets(act, changes);
+        if let Act::Access(AccessChange::ResetAccount(name)) = act {
+            self.drop_requests_of(name, changes);
+        }
         Ok(())
+    }
+
+    /// Drops the waiting requests of an account that was reset, because whoever took its phone may have made them.
+    fn drop_requests_of(&mut self, name: &str, changes: &mut Changes) {
+        let Some(account) = self
+            .account(name)
+            .ok()
+            .filter(|_| self.level() >= DROPPED_REQUESTS_LEVEL)
+        else {
+            return;
+        };
+        let all = self.registry.consent.approvals.iter();
+        let own = all.filter(|(_, row)| account.profile.is_named(&row.officer));
+        for subject in own.map(|(subject, _)| *subject).collect::<Vec<_>>() {
+            self.registry.consent.approvals.remove(changes, &subject);
+        }
     }
 }

@@ -51,6 +51,14 @@ impl State {
         Some(announced.get(&Number(account.number))?.plus_ms(DELAY_MS))
     }
 
+    /// Drops all announcements after a restore, because the backup may lack their cancellations.
+    pub(crate) fn drop_announced_resets(&mut self, changes: &mut Changes) {
+        let announced = &mut self.subjects.officer_resets.announced;
+        for number in announced.iter().map(|(number, _)| *number).collect::<Vec<_>>() {
+            announced.remove(changes, &number);
+        }
+    }
+
     /// Drops the announcements that `act` has settled: their account was reset, or is no longer an officer's.
     pub(crate) fn drop_settled_resets(&mut self, act: &Act, changes: &mut Changes) {
         let Act::Access(change) = act else { return };

@@ -48,3 +48,21 @@ fn a_reset_by_two_officers_ends_the_announcement() {
     }
     assert!(!finishes(&mut world, due));
 }
+
+#[test]
+fn a_restore_ends_the_announcement() {
+    let (mut world, due) = announced();
+    let restored = crate::closings::ClosingCommand::NoteRestored;
+    world.apply(Command::Subject(SubjectCommand::Closing(restored)));
+    assert!(!finishes(&mut world, due));
+}
+
+#[test]
+fn a_reset_ends_the_accounts_requests() {
+    let (mut world, due) = announced();
+    let asked = access(AccessChange::SetStrict(true), Some("Bala"));
+    world.try_apply_at(due, asked).outcome.unwrap();
+    assert_eq!(world.state.pending_requests(due).count(), 1);
+    assert!(finishes(&mut world, due));
+    assert_eq!(world.state.pending_requests(due).count(), 0);
+}

@@ -256,7 +256,10 @@ impl Rules for ClosingCommand {
                 write(state, (*exam, *number), &[], changes)?;
                 write_differences(state, (*exam, Offset(*number)), *offset, bytes, changes);
             }
-            Self::NoteRestored => state.subjects.closings.restored.put(changes, (), at),
+            Self::NoteRestored => {
+                state.subjects.closings.restored.put(changes, (), at);
+                state.drop_announced_resets(changes);
+            }
             Self::Enlist(sitting, ids) => state.enlist(*sitting, ids, changes),
             Self::FinishAdoption(exam) => state.finish_adoption(*exam, changes),
         }

@@ -19,6 +19,7 @@ use crate::{
 const COST: &str = "\
 Nothing was changed. This makes one machine the whole main server. Do it only if the others are lost, or if this is a copy from a backup:
 - Changes of papers, sittings, registrations, officers and results that only the others had are lost. Look at the newest ones afterwards.
+- A backup may have them: the one on its drive, or else the folder `backup` in the data directory. `restore FOLDER --check` says how new it is. If it is newer, restore it instead.
 - Answers are not lost: the exam servers deliver again what this machine lacks.
 - The other machines must never run again with what is on their disks. Delete their data directories. Exam servers refuse them once they have seen this one.
 If that is what you want, give the command again with --yes";

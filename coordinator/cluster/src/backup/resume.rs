@@ -19,7 +19,7 @@ use super::{
 use crate::{history, raft::NextChanges};
 
 /// The timeout for catching up with the leader, before this coordinator's data is compared with its backup.
-const UP_TO_DATE_WITHIN: Duration = Duration::from_secs(5);
+pub(super) const UP_TO_DATE_WITHIN: Duration = Duration::from_secs(5);
 
 /// Returns the series to write to, which exists and has its label if there is one, and the position after which the next segment
 /// begins. A new series begins with each history, and whenever another copy of the data directory has written further.

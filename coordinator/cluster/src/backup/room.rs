@@ -1,7 +1,10 @@
 //! Watches the backup on the coordinator's own disk. It must never take the room that answers need, so it deletes itself
 //! long before the disk is nearly full.
 
-use std::{fs, io, path::Path};
+use std::{
+    fs, io,
+    path::{Path, PathBuf},
+};
 
 use anyhow::{Result, ensure};
 use ops_api::machines::backups::BackupStatus;
@@ -107,17 +110,9 @@ impl ContinuousBackup {
     /// Deletes the series on the own disk, except `kept` and those that may have changes which this coordinator lacks.
     pub(super) fn remove_from_own_disk(&self, kept: Option<&Path>) {
         let remove = || {
-            let root = folder(&self.data).join(ROOT);
-            let history = resume::current_label(self)?.map_or_default(|label| label.history);
-            let applied = *self.centre.applied().borrow();
-            let is_known = |found: &Found| match found.history().id {
-                id if id == history.id => found.index <= applied,
-                id => history.covers(id, found.index),
-            };
-            let (all, _) = choice::find(&root, &self.key)?;
-            for series in Series::all_in(&root)? {
-                let found = all.iter().find(|found| found.series.path == series.path);
-                if kept != Some(series.path.as_path()) && found.is_none_or(is_known) {
+            let ahead = self.series_ahead()?;
+            for series in Series::all_in(&folder(&self.data).join(ROOT))? {
+                if kept != Some(series.path.as_path()) && !ahead.contains(&series.path) {
                     fs::remove_dir_all(&series.path)?;
                 }
             }
@@ -126,6 +121,40 @@ impl ContinuousBackup {
         if let Err(error) = remove() {
             tracing::warn!(%error, "a backup on this machine's own disk cannot be deleted");
         }
+    }
+
+    /// Raises an alarm if a coordinator without peers lacks changes that the backup on its own disk has, as after its
+    /// database was put back from a copy. Nothing else would tell that removed accounts work again.
+    pub(super) fn warn_of_lost_changes(&self) -> Result<()> {
+        // Right after a start, Raft may not have applied its whole log yet.
+        if self.centre.other_members().is_empty()
+            && !self.series_ahead()?.is_empty()
+            && self
+                .runtime
+                .block_on(self.centre.read_barrier(resume::UP_TO_DATE_WITHIN))
+            && let Some(series) = self.series_ahead()?.first()
+        {
+            self.centre.raise_for_a_day(format!(
+                "this main server has lost changes that its own backup still has, as after an older copy was put back; change nothing, \
+                 stop it, move {} out of its data folder, and restore that. Only if going back was meant, delete {}",
+                folder(&self.data).display(),
+                series.display()
+            ));
+        }
+        Ok(())
+    }
+
+    /// Returns the series on the own disk that have changes which this coordinator lacks.
+    pub(super) fn series_ahead(&self) -> Result<Vec<PathBuf>> {
+        let history = resume::current_label(self)?.map_or_default(|label| label.history);
+        let (all, _) = choice::find(&folder(&self.data).join(ROOT), &self.key)?;
+        let applied = *self.centre.applied().borrow();
+        let is_known = |found: &Found| match found.history().id {
+            id if id == history.id => found.index <= applied,
+            id => history.covers(id, found.index),
+        };
+        let ahead = all.into_iter().filter(|found| !is_known(found));
+        Ok(ahead.map(|found| found.series.path).collect())
     }
 }
 

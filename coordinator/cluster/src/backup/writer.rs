@@ -61,6 +61,9 @@ impl<'a> Writer<'a> {
         }
         let history = backup.centre.read(recorded_history);
         let (series, after) = resume::position(backup, target)?;
+        if target.is_on_own_disk {
+            backup.warn_of_lost_changes()?;
+        }
         backup.save(target, |record| {
             record.written_max = record.written_max.max(after.index);
         })?;

@@ -45,6 +45,12 @@ async fn a_series_with_changes_that_the_coordinator_lacks_is_never_deleted() {
         (BackupSettings::default(), None),
         CancellationToken::new(),
     );
+    let mut lost = backup.series_ahead().unwrap();
+    lost.sort();
+    assert_eq!(
+        lost,
+        ["ahead_machine-1", "forked_machine-1"].map(|name| root.join(name))
+    );
     backup.remove_from_own_disk(Some(&root.join("kept_machine-1")));
     let mut left = crate::listing::names_in(&root).unwrap();
     left.sort();

@@ -132,21 +132,6 @@ impl Watch {
     }
 }
 
-/// Shows a test's marks now if the closer is about to. It would not once a correction has shown the earlier marks again.
-pub(crate) async fn show_if_due(service: &Service, exam: ExamId) {
-    let now = service.now();
-    let due = service.centre.read(|state| {
-        let step = automatic::next_step(state, exam, now).filter(|step| *step != Step::Close)?;
-        let owner = automatic::owner(state, exam)?;
-        automatic::is_due(state, (exam, step), service.tests, now).then_some((step, owner))
-    });
-    if let Some((step, owner)) = due
-        && let Err(error) = Box::pin(take(service, exam, step, owner)).await
-    {
-        tracing::info!(?exam, %error, "a test's newest marks are not shown with a correction");
-    }
-}
-
 async fn take_in_time(
     service: Service,
     exam: ExamId,

@@ -12,9 +12,7 @@ use protocol::{exam::ExamId, time::Instant};
 use state::{Command, State, SubjectCommand, examiners::ExaminerId, rulings::RulingCommand};
 
 use crate::{
-    Service, ServiceError, blocking,
-    close::endings::closer,
-    lookup,
+    Service, ServiceError, blocking, lookup,
     prepare::questions::rulings::{self, Rulings},
     publish::results::follow,
 };
@@ -135,7 +133,6 @@ async fn bring_up_to_date(service: &Service, exam: ExamId, queued_at: Instant) -
     });
     // Results have the rulings even where a key could not be stored, so the marks follow in any case.
     if let Some((owner, name)) = shower {
-        closer::show_if_due(service, exam).await;
         follow::show_again(service, &owner, &name).await?;
     }
     written?;

@@ -7,7 +7,7 @@ use super::{handler::on_exam, marks_only, shown::last_shown, stored, view::View}
 use crate::{Caller, ErrorKind, Handler as _, Service, ServiceError, access::approvals};
 
 /// Shows a test's present marks in the way in which they were last shown. It does nothing if none were shown, or if the
-/// candidates see these already. A make-up that was closed since then keeps waiting for its own showing.
+/// candidates see these already.
 ///
 /// Marks only take the place of a publication that is refused, or that would reveal a paper which the last one lacks.
 /// Nothing holds them up, because somebody whose marking is unfinished simply has no total there.
@@ -21,7 +21,7 @@ pub(crate) async fn show_again(service: &Service, caller: &Caller, name: &str) -
             let mut keys = view.inputs.keys.iter();
             keys.all(|key| published.inputs.key(&key.paper).is_some())
         });
-        let marks = marks_only::packed_as_shown(service, &view, last.at)?;
+        let marks = marks_only::packed(service, &view)?;
         Ok(Some((exam, last.has_answers && has_all_papers, marks)))
     });
     let Some((exam, with_answers, marks)) = outdated.await? else {

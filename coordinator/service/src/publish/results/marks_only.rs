@@ -1,7 +1,7 @@
 //! The marks that a test shows without its key. They are stored as they were shown, as gzipped JSON, so that a portal
 //! never gets marks that nobody has decided to show. Everything here blocks the thread.
 
-use std::{collections::BTreeSet, io::Write};
+use std::io::Write;
 
 use flate2::{Compression, read::GzDecoder, write::GzEncoder};
 use ops_api::publish::results::{ExamResult, SectionResult};
@@ -20,43 +20,7 @@ const CLOCK_SKEW_MS: i64 = 10_000;
 
 /// Returns the present marks in the form in which they are stored. If they are too large, they have only the totals.
 pub(super) fn packed(service: &Service, view: &View) -> Result<Vec<u8>, ServiceError> {
-    pack_within_limit(with_parts(service, view)?)
-}
-
-/// Like [`packed`], but without the marks from sittings that were closed after `shown_at`, such as a make-up. Whoever was
-/// left out in this way before stays left out, because nobody has decided to show their marks.
-pub(super) fn packed_as_shown(
-    service: &Service,
-    view: &View,
-    shown_at: Instant,
-) -> Result<Vec<u8>, ServiceError> {
-    let stored = service
-        .centre
-        .read(|state| state.marks_only(view.sheets.exam).cloned());
-    let last = stored
-        .filter(|one| one.at == shown_at)
-        .as_ref()
-        .map(unpack)
-        .transpose()?;
-    let left_out = last.into_iter().flatten().filter(|own| own.is_being_checked);
-    let left_out: BTreeSet<_> = left_out.map(|own| own.candidate).collect();
-    let mut all = with_parts(service, view)?;
-    service.centre.read(|state| {
-        for (own, entry) in all.iter_mut().zip(view.sheets.table.entries()) {
-            let attempt = view.inputs.decisions.counting(entry);
-            let closing = attempt.and_then(|one| state.closing_of(one.sitting));
-            if left_out.contains(&own.candidate) || closing.is_some_and(|row| shown_at < row.edition.at) {
-                let OwnMarks {
-                    name, roll, medium, ..
-                } = own.clone();
-                *own = OwnMarks::being_checked(own.candidate, name, roll, medium);
-            }
-        }
-    });
-    pack_within_limit(all)
-}
-
-fn pack_within_limit(all: Vec<OwnMarks>) -> Result<Vec<u8>, ServiceError> {
+    let all = with_parts(service, view)?;
     let packed = pack(&all)?;
     if packed.len() <= MARKS_BYTES_MAX {
         return Ok(packed);

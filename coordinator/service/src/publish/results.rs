@@ -38,7 +38,7 @@ mod view;
 pub(crate) use self::{
     adjustments::preview as preview_adjustment,
     inputs::adjustments_of,
-    marks_only::write_marks_file,
+    marks_only::{complete_at, write_marks_file},
     order_list::orders_of_candidate,
     orders::preview as preview_order,
     publications::{

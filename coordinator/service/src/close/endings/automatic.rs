@@ -7,7 +7,7 @@ use protocol::{exam::ExamId, ids::NodeId, sitting::Sitting, time::Instant};
 use state::State;
 
 use super::patience::{self, TestSettings};
-use crate::{Caller, Service, lookup, mark::sitting_key};
+use crate::{Caller, Service, lookup, mark::sitting_key, publish::results::complete_at};
 
 /// How long after a closing its marks may still be shown without a person. It spares the search for such tests from
 /// reading the shown marks of all years from the disk.
@@ -16,8 +16,9 @@ const SHOWN_WITHIN_MS: i64 = 7 * 24 * 3_600_000;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Step {
     Close,
-    /// Shows the marks of the edition with this number, unless the test [`has_essays`].
-    Show(u32),
+    /// Shows the marks of the edition with this number, unless the test [`has_essays`]. The time is that of the last
+    /// showing, so the step is a new one if a correction has shown the earlier marks again meanwhile.
+    Show(u32, Option<Instant>),
 }
 
 /// Returns the caller under whose name a test closes by itself, or `None` if it does not.
@@ -31,7 +32,8 @@ pub(super) fn next_step(state: &State, exam: ExamId, now: Instant) -> Option<Ste
     if state.unclosed_sittings(exam).next().is_some() {
         was_sat(state, exam).then_some(Step::Close)
     } else {
-        edition_to_show(state, exam, now).map(Step::Show)
+        let number = edition_to_show(state, exam, now)?;
+        Some(Step::Show(number, state.marks_only(exam).map(|one| one.at)))
     }
 }
 
@@ -49,7 +51,7 @@ pub(super) fn is_due(
                 && undelivered(state, exam, now).next().is_none()
                 && patience::for_late_answers(state, exam, settings, now).is_none()
         }
-        Step::Show(_) => state.is_closing_complete(exam) && !state.portal_board().portals.is_empty(),
+        Step::Show(..) => state.is_closing_complete(exam) && !state.portal_board().portals.is_empty(),
     };
     is_ready && patience::for_examiner(state, exam).is_empty()
 }
@@ -98,9 +100,9 @@ fn edition_to_show(state: &State, exam: ExamId, now: Instant) -> Option<u32> {
     if now.since_ms(last.at) > SHOWN_WITHIN_MS || state.publications(exam).next().is_some() {
         return None;
     }
-    let shown_at = state.marks_only(exam).map(|one| one.at);
-    let since = shown_at.unwrap_or(state.edition(exam, 1)?.edition.at);
-    (shown_at < Some(last.at) && !was_changed_since(state, exam, since)).then_some(last.number)
+    let shown = state.marks_only(exam);
+    let since = shown.map_or(state.edition(exam, 1)?.edition.at, |one| one.at);
+    (shown.map(complete_at) < Some(last.at) && !was_changed_since(state, exam, since)).then_some(last.number)
 }
 
 /// Whether a person has changed the rules, given an order or made an exception after `since`. Whoever counts late answers

@@ -165,8 +165,8 @@ async fn take(service: &Service, exam: ExamId, step: Step, owner: Caller) -> Res
             };
             close.run(service.clone(), owner).await?;
         }
-        Step::Show(_) if automatic::has_essays(service, exam) => {}
-        Step::Show(_) => {
+        Step::Show(..) if automatic::has_essays(service, exam) => {}
+        Step::Show(..) => {
             let body = Showing {
                 marks_only: true,
                 ..Showing::default()

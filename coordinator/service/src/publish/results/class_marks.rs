@@ -63,7 +63,7 @@ impl Handler for GetShownMarks {
             blockers.extend(lacks_portal(service).then(|| NO_PORTAL.to_owned()));
             Ok(ShownMarks {
                 shown_at: last.as_ref().map(|one| one.at.0),
-                is_current: last.is_some_and(|one| one.is_current),
+                is_current: last.is_some_and(|one| one.is_current()),
                 are_answers_shown: live_publication(service, exam).is_some(),
                 test: is_test.then(|| ShownTest {
                     answers_refusal: publish::answers_refusal(service, &view),
@@ -166,7 +166,7 @@ async fn decide_marks_only(
     let exam = prepare(service, name, &showing).await?;
     let packed = on_exam(service, name, |service, exam| {
         let view = View::of(service, exam, None)?;
-        if last_shown(service, &view)?.is_some_and(|last| last.is_current) {
+        if last_shown(service, &view)?.is_some_and(|last| last.is_current()) {
             return Ok(None);
         }
         let blockers = marks_blockers(service, &view)?;
@@ -174,7 +174,7 @@ async fn decide_marks_only(
             let why = blockers.join(". Also, ");
             return Err(ServiceError::conflict(format!("no marks were shown: {why}")));
         }
-        marks_only::packed(service, &view).map(Some)
+        marks_only::packed(service, &view, None).map(Some)
     });
     let Some(packed) = packed.await? else {
         return Ok(None);

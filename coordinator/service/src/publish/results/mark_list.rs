@@ -28,7 +28,7 @@ impl Handler for GetMarkList {
                     .centre
                     .read(|state| state.originals_in(exam).map(|one| one.opens.0).min()),
                 shown_at: last.as_ref().map(|one| one.at.0),
-                is_current: last.is_some_and(|one| one.is_current),
+                is_current: last.is_some_and(|one| one.is_current()),
                 people: people(service, &view)?,
             })
         })

@@ -1,12 +1,15 @@
 //! The marks that a test shows without its key. They are stored as they were shown, as gzipped JSON, so that a portal
-//! never gets marks that nobody has decided to show. Everything here blocks the thread.
+//! never gets marks that nobody has decided to show. Everything here but [`complete_at`] blocks the thread.
+//!
+//! Marks that follow a correction leave out a make-up that still waits to be shown. The comment in their gzip header
+//! then has the time of the last complete showing, in milliseconds.
 
-use std::io::Write;
+use std::{collections::BTreeSet, io::Write};
 
-use flate2::{Compression, read::GzDecoder, write::GzEncoder};
+use flate2::{Compression, GzBuilder, bufread::GzDecoder};
 use ops_api::publish::results::{ExamResult, SectionResult};
 use portal_format::marks::{self, Head, OwnMarks, Published, Rank, SectionMarks};
-use protocol::{exam::ExamId, time::Instant};
+use protocol::{exam::ExamId, ids::CandidateId, time::Instant};
 use state::{
     held_marks::Held,
     shown_marks::{MARKS_BYTES_MAX, MarksOnly},
@@ -18,20 +21,87 @@ use crate::{Service, ServiceError};
 /// How far the clock of the coordinator that schedules a publication for "now" may be ahead of the leader's.
 const CLOCK_SKEW_MS: i64 = 10_000;
 
-/// Returns the present marks in the form in which they are stored. If they are too large, they have only the totals.
-pub(super) fn packed(service: &Service, view: &View) -> Result<Vec<u8>, ServiceError> {
-    let all = with_parts(service, view)?;
-    let packed = pack(&all)?;
+/// How stored marks compare with the present ones.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Freshness {
+    Current,
+    /// They are the present ones, except that they leave out a make-up.
+    LacksMakeUp,
+    Outdated,
+}
+
+/// The people whose marks come from a make-up that was closed after the last complete showing.
+pub(super) struct Waiting {
+    since: Instant,
+    people: BTreeSet<CandidateId>,
+}
+
+impl Waiting {
+    /// Returns `None` if nobody's marks come from a sitting that was closed after `since`.
+    pub(super) fn find(service: &Service, view: &View, since: Instant) -> Option<Self> {
+        let people: BTreeSet<_> = service.centre.read(|state| {
+            let waiting = view.sheets.table.entries().iter().filter(|entry| {
+                let attempt = view.inputs.decisions.counting(entry);
+                let closing = attempt.and_then(|one| state.closing_of(one.sitting));
+                closing.is_some_and(|row| since < row.edition.at)
+            });
+            waiting.map(|entry| entry.candidate).collect()
+        });
+        (!people.is_empty()).then_some(Self { since, people })
+    }
+}
+
+/// Returns the present marks in the form in which they are stored, without those of the `waiting` people. If they are
+/// too large, they have only the totals.
+pub(super) fn packed(
+    service: &Service,
+    view: &View,
+    waiting: Option<&Waiting>,
+) -> Result<Vec<u8>, ServiceError> {
+    let mut all = with_parts(service, view)?;
+    if let Some(waiting) = waiting {
+        leave_out(&mut all, &waiting.people);
+    }
+    let since = waiting.map(|waiting| waiting.since);
+    let packed = pack(&all, since)?;
     if packed.len() <= MARKS_BYTES_MAX {
         return Ok(packed);
     }
-    pack(&only_totals(all))
+    pack(&only_totals(all), since)
 }
 
-/// Returns whether `shown` has the present marks.
-pub(super) fn is_current(service: &Service, view: &View, shown: &MarksOnly) -> Result<bool, ServiceError> {
-    let (shown, present) = (unpack(shown)?, with_parts(service, view)?);
-    Ok(shown == present || shown == only_totals(present))
+/// Returns when marks were last shown without leaving anybody out. It reads only the header.
+pub(crate) fn complete_at(shown: &MarksOnly) -> Instant {
+    let unpacker = GzDecoder::new(shown.packed.as_slice());
+    let noted = unpacker
+        .header()
+        .and_then(|header| str::from_utf8(header.comment()?).ok()?.parse().ok());
+    noted.map_or(shown.at, Instant)
+}
+
+pub(super) fn freshness(
+    service: &Service,
+    view: &View,
+    shown: &MarksOnly,
+) -> Result<Freshness, ServiceError> {
+    let (shown, mut present) = (unpack(shown)?, with_parts(service, view)?);
+    let left_out = shown.iter().filter(|own| own.is_being_checked);
+    let left_out: BTreeSet<_> = left_out.map(|own| own.candidate).collect();
+    leave_out(&mut present, &left_out);
+    Ok(if shown != present && shown != only_totals(present) {
+        Freshness::Outdated
+    } else if left_out.is_empty() {
+        Freshness::Current
+    } else {
+        Freshness::LacksMakeUp
+    })
+}
+
+fn leave_out(all: &mut [OwnMarks], people: &BTreeSet<CandidateId>) {
+    for own in all.iter_mut().filter(|own| people.contains(&own.candidate)) {
+        let (name, roll, medium) = (own.name.clone(), own.roll.clone(), own.medium.clone());
+        *own = OwnMarks::being_checked(own.candidate, name, roll, medium);
+    }
 }
 
 /// Returns each candidate's marks with those sections and topics that reveal no key.
@@ -88,8 +158,9 @@ fn marks_in(view: &View) -> Vec<OwnMarks> {
     lines.into_iter().map(own).collect()
 }
 
-fn pack(all: &[OwnMarks]) -> Result<Vec<u8>, ServiceError> {
-    let mut packer = GzEncoder::new(Vec::new(), Compression::default());
+fn pack(all: &[OwnMarks], complete_at: Option<Instant>) -> Result<Vec<u8>, ServiceError> {
+    let header = complete_at.map_or_else(GzBuilder::new, |at| GzBuilder::new().comment(at.0.to_string()));
+    let mut packer = header.write(Vec::new(), Compression::default());
     serde_json::to_writer(&mut packer, all).map_err(ServiceError::fault)?;
     packer.finish().map_err(ServiceError::fault)
 }
@@ -113,7 +184,13 @@ pub(crate) fn write_marks_file(service: &Service, name: &str, out: impl Write) -
     });
     let (revision, head, shown) =
         found.ok_or_else(|| ServiceError::not_found(format!("the portals show no test {name}")))?;
-    let all = shown.as_ref().map(unpack).transpose()?.unwrap_or_default();
+    let mut all = shown.as_ref().map(unpack).transpose()?.unwrap_or_default();
+    // The row of somebody who was left out hides every publication from them, so it must go once a later one has their marks.
+    let is_superseded = service.centre.read(|state| {
+        let mut timings = state.timings(exam);
+        timings.any(|(_, timing)| head.shown_at <= Some(timing.live_at))
+    });
+    all.retain(|own| !(is_superseded && own.is_being_checked));
     let all = withdraw(service, exam, all);
     let (centre, board) = (service.cluster_key.portal_key(), service.cluster_key.board_key());
     let published = published(service, exam, revision)?;

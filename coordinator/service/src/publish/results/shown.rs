@@ -2,15 +2,33 @@
 
 use protocol::{exam::ExamId, time::Instant};
 
-use super::{marks_only, publications::publish, stored, view::View};
+use super::{
+    marks_only::{self, Freshness},
+    publications::publish,
+    stored,
+    view::View,
+};
 use crate::{Service, ServiceError};
 
 /// What the candidates were shown last.
 pub(super) struct LastShown {
     pub(super) at: Instant,
-    /// Whether it has the present marks.
-    pub(super) is_current: bool,
+    /// The marks of a sitting that was closed after this time were not shown.
+    pub(super) complete_at: Instant,
+    pub(super) freshness: Freshness,
     pub(super) has_answers: bool,
+}
+
+impl LastShown {
+    /// Whether it has everybody's present marks.
+    pub(super) fn is_current(&self) -> bool {
+        self.freshness == Freshness::Current
+    }
+
+    /// Whether somebody sees marks that have changed since.
+    pub(super) fn is_outdated(&self) -> bool {
+        self.freshness == Freshness::Outdated
+    }
 }
 
 /// Returns the number of the newest publication that is live, and when it went live.
@@ -30,14 +48,26 @@ pub(super) fn last_shown(service: &Service, view: &View) -> Result<Option<LastSh
     if let Some(marks) = marks.filter(|marks| live.is_none_or(|(_, at)| at < marks.at)) {
         return Ok(Some(LastShown {
             at: marks.at,
-            is_current: marks_only::is_current(service, view, &marks)?,
+            complete_at: marks_only::complete_at(&marks),
+            freshness: marks_only::freshness(service, view, &marks)?,
             has_answers: false,
         }));
     }
     let published = published_as(service, view)?;
+    let made_at = |number| {
+        service.centre.read(|state| {
+            let mut all = state.publications(exam);
+            all.find(|one| one.value.number == number).map(|one| one.at)
+        })
+    };
     Ok(live.map(|(number, at)| LastShown {
         at,
-        is_current: published == Some(number),
+        complete_at: made_at(number).unwrap_or(at),
+        freshness: if published == Some(number) {
+            Freshness::Current
+        } else {
+            Freshness::Outdated
+        },
         has_answers: true,
     }))
 }

@@ -100,3 +100,36 @@ async fn every_mark_is_right_or_withheld_through_generated_terms() {
         assert_eq!(missed, None, "no sequence reached this case of a rule");
     }
 }
+
+/// The second bank's file is a ruling, which shows marks only while the make-up waits. The answers are shown after that.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_make_up_that_a_correction_left_out_is_shown_with_the_answers_later() {
+    use self::{
+        questions::File,
+        steps::{Bank, Closing, Correction, Examiner, MakeUpPaper, Right, Showing, Source},
+    };
+    let file = |differs, turn| File {
+        lacks: 1,
+        differs,
+        turn,
+    };
+    let steps = [
+        Step::SaveBank(Bank::Own, file(5, 3), Right::Older),
+        Step::Plan(3, Examiner::Esha, Source::Draw(Bank::Own), Closing::ByItself),
+        Step::Start(3),
+        Step::Answer(1, 65),
+        Step::TimeEnds,
+        Step::Late(3, 4, 34),
+        Step::Wait,
+        Step::Show(3, Showing::WithAnswers),
+        Step::Rule(3, Correction::Reversal, 4, None),
+        Step::Rule(3, Correction::Spelling, 2, Some(0)),
+        Step::MakeUp(3, 4, MakeUpPaper::Drawn),
+        Step::Answer(4, 22),
+        Step::TimeEnds,
+        Step::Wait,
+        Step::SaveBank(Bank::Own, file(20, 5), Right::Newer),
+        Step::EndTerm,
+    ];
+    assert_eq!(hold(&steps).await.breaches, BTreeMap::new());
+}

@@ -148,7 +148,7 @@ fn find(service: &Service, exam: ExamId, stored: &Held) -> Result<Held, ServiceE
             };
             outdated.extend(released.into_iter().filter(|id| {
                 unmarked.contains(id)
-                    || (!last.is_current && (stored.outdated.contains(id) || has_new_sheet(*id)))
+                    || (last.is_outdated() && (stored.outdated.contains(id) || has_new_sheet(*id)))
             }));
         });
     }

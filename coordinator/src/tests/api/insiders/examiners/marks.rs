@@ -1,6 +1,7 @@
 //! A test shows its marks without its key, on a real portal.
 
 mod held;
+mod make_up;
 mod site;
 
 use protocol::ids::{DistrictId, Revision};

@@ -1,18 +1,18 @@
-//! The one thing that crosses between the pools of questions: before a release, officers are warned if an examiner's test or
-//! a shared bank has one of the paper's questions.
+//! The one thing that crosses between the pools of questions: before a release, officers are warned if an examiner's paper
+//! or a shared bank has one of the paper's questions.
 //!
-//! An officer may also be an examiner, and put guessed questions into tests. So a drawn paper is represented by its sources
-//! until its release, and the warning is the same for every deal.
+//! An officer may also be an examiner, and upload guessed questions. So the warning names only the oldest such paper, and
+//! counts every paper that was ever uploaded. The first right guess then shows to all officers for good, and no further
+//! guess changes the warning. A drawn paper is represented by its sources until its release, so the warning is the same
+//! for every deal.
 
 use std::collections::{BTreeSet, HashSet};
 
-use protocol::{ids::PaperRef, sitting::Sitting, wording::first_few};
+use protocol::{ids::PaperRef, sitting::Sitting};
 use state::{State, examiners::Side};
 
 use super::index;
 use crate::{Service, prepare::pools::Pool};
-
-const NAMED_MAX: usize = 10;
 
 /// Returns a warning for each of the board's `papers` that has a question which examiners know. Other papers get none.
 pub(crate) fn warnings(service: &Service, papers: impl Iterator<Item = PaperRef>) -> Vec<String> {
@@ -47,20 +47,13 @@ fn warning(service: &Service, paper: PaperRef, known: &[(PaperRef, String)]) -> 
             .iter()
             .any(|one| own.contains(&one.hash))
     };
-    let places: BTreeSet<_> = known
-        .iter()
-        .filter(|(other, _)| has_one(*other))
-        .map(|(_, name)| name)
-        .collect();
-    (!places.is_empty()).then(|| {
-        format!(
-            "{subject} has a question that examiners know, because it is also in {}; consider another paper",
-            first_few(places, NAMED_MAX)
-        )
-    })
+    let (_, place) = known.iter().find(|(other, _)| has_one(*other))?;
+    Some(format!(
+        "{subject} has a question that examiners know, first from {place}; consider another paper"
+    ))
 }
 
-/// Returns the papers of examiners' tests and of all banks that were ever shared, each with the name of its test or bank.
+/// Returns all papers of examiners and of banks that were ever shared, the oldest first, each with where it is.
 fn known_to_examiners(state: &State) -> Vec<(PaperRef, String)> {
     let mut found = Vec::new();
     for (_, bank) in state.test_banks(None) {
@@ -68,11 +61,16 @@ fn known_to_examiners(state: &State) -> Vec<(PaperRef, String)> {
         found.extend(all.map(|paper| (paper, format!("the shared bank “{}”", bank.file.title))));
     }
     for (paper, _) in state.papers() {
-        if matches!(Pool::of_paper(state, paper), Pool::Examiner(_)) {
-            let test = state.sittings_on(paper).find_map(Sitting::exam_name);
-            found.extend(test.map(|name| (paper, format!("test {name}"))));
+        if let Pool::Examiner(examiner) = Pool::of_paper(state, paper) {
+            let name = state.examiner_name(examiner);
+            let place = match state.sittings_on(paper).find_map(Sitting::exam_name) {
+                Some(test) => format!("{name}'s test {test}"),
+                None => format!("a file that {name} uploaded"),
+            };
+            found.push((paper, place));
         }
     }
+    found.sort_by_cached_key(|(paper, _)| (state.paper(*paper).map(|row| row.published), *paper));
     found
 }
 

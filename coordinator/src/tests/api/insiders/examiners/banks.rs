@@ -163,7 +163,18 @@ async fn both_officers_are_warned_if_a_test_has_a_question_of_the_paper() {
     board.hold(FARID, "Other", QUIZ).await;
     assert!(!release_warnings(&board, "1v1").await.contains("examiners know"));
     let test = board.hold(ESHA, "Leak", PAPER).await;
-    assert!(release_warnings(&board, "1v1").await.contains(&test.name));
+    let first = release_warnings(&board, "1v1").await;
+    assert!(first.contains(&test.name));
+    let other = json!({ "paper": board.seal(ESHA, QUIZ).await });
+    let later = board.hold(FARID, "Guess", PAPER).await;
+    assert_eq!(
+        release_warnings(&board, "1v1").await,
+        first,
+        "a further guess shows"
+    );
+    board.post(ESHA, &test.path("paper"), other).await.unwrap();
+    let kept = release_warnings(&board, "1v1").await;
+    assert!(kept.contains(ESHA) && !kept.contains(&later.name), "{kept}");
     let asked = board.send("asha", "papers/1v1/release", "").await.unwrap();
     let path = format!("approvals/{}", asked["request"].as_str().unwrap());
     assert!(

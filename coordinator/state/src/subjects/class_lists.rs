@@ -91,6 +91,22 @@ impl State {
         let is_hers = |exam: &ExamId| self.test(*exam).is_some_and(|test| test.owner == owner);
         (self.exams_of(number).iter().any(is_hers) && !self.bars_number(owner, number)).then_some(number)
     }
+
+    /// Makes the IDs of a test's people known to `owner`, who was just given that test. An ID that she knows already
+    /// stays with the person who has it.
+    pub(crate) fn hand_over_ids(&mut self, exam: ExamId, owner: ExaminerId, changes: &mut Changes) {
+        for number in self.own_slips(exam).collect::<Vec<_>>() {
+            let id = self.list_row(exam, number).map_or_default(|row| row.id.clone());
+            self.note_id(owner, &id, number, changes);
+        }
+    }
+
+    fn note_id(&mut self, owner: ExaminerId, id: &str, number: CandidateId, changes: &mut Changes) {
+        if !id.is_empty() && self.person_with_id(owner, id).is_none() {
+            let people = &mut self.subjects.class_lists.people;
+            people.put(changes, key_of(owner, id), number);
+        }
+    }
 }
 
 fn key_of(owner: ExaminerId, id: &str) -> (Number, Hash) {
@@ -128,11 +144,8 @@ impl Rules for ClassListCommand {
         let Self::Note(exam, rows) = self;
         let owner = owner_of(state, *exam)?;
         for (number, row) in rows {
-            let is_new_id = !row.id.is_empty() && state.person_with_id(owner, &row.id).is_none();
+            state.note_id(owner, &row.id, *number, changes);
             let tables = &mut state.subjects.class_lists;
-            if is_new_id {
-                tables.people.put(changes, key_of(owner, &row.id), *number);
-            }
             tables.rows.put(changes, (*exam, *number), row.clone());
         }
         Ok(Outcome::Done)

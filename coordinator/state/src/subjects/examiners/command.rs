@@ -280,7 +280,10 @@ fn give(
     at: Instant,
     changes: &mut Changes,
 ) -> Result<(), Rejection> {
-    for exam in std::iter::once(exam).chain(state.tests_given_with(exam, to)) {
+    let all: Vec<_> = std::iter::once(exam)
+        .chain(state.tests_given_with(exam, to))
+        .collect();
+    for &exam in &all {
         let mut test = known_test(state, exam)?.clone();
         state.hand_over_people(exam, to, changes);
         state.expose_slips(exam, at, changes);
@@ -289,6 +292,11 @@ fn give(
         state.subjects.examiners.tests.hold(exam, test);
         state.send_test(exam, at, changes);
         state.queue_for_rulings(exam, at, changes);
+    }
+    if state.level() >= OWNED_NUMBERS_LEVEL {
+        for exam in all {
+            state.hand_over_ids(exam, to, changes);
+        }
     }
     Ok(())
 }

@@ -140,6 +140,11 @@ async fn the_new_owner_of_a_test_can_end_the_former_owners_access() {
     assert_eq!(codes(&board, FARID, &given).await, new);
     let next = again(&board, ESHA, &first, 2).await;
     assert!(next.people.iter().all(|id| !first.people.contains(id)));
+    let mut body = Board::test_body("Listed", &board.seal(FARID, QUIZ).await);
+    body["people"]["list"][0]["id"] = json!("S1");
+    body["opens"] = json!(Board::now() + 4 * DAY_MS);
+    let listed = board.hold_with(FARID, body).await;
+    assert_eq!(listed.people[0], first.people[0], "the ID came with the test");
     assert_eq!(again(&board, FARID, &given, 3).await.people, first.people);
     board.stop().await;
 }

@@ -144,7 +144,7 @@ operations! {
     Post "/api/v1/exams/{exam}/options", Officers,
     SetTestOptions { exam: String } with TestOptionsChange => Decided;
 
-    /// Replaces a test's further examiners, who may do all that its owner may.
+    /// Replaces a test's further examiners, who may do what its owner may, except print or renew slips and choose a paper.
     Post "/api/v1/exams/{exam}/colleagues", Officers,
     SetColleagues { exam: String } with Colleagues => Decided;
 

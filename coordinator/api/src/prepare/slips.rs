@@ -48,7 +48,7 @@ pub struct Slip {
     /// The roll number from the list; may be empty.
     pub roll: String,
     /// The access code. Null if it was replaced with a code that the centre cannot show, or by another owner of tests
-    /// to whom the number belongs.
+    /// to whom the number belongs. It is always null for a test's colleague.
     pub access_code: Option<Secret>,
     /// What the candidate types into the browser now. Empty while no node serves them.
     pub address: String,

@@ -13,8 +13,11 @@ mod questions;
 use std::collections::BTreeSet;
 
 use ops_api::prepare::class_tests::{EndEarly, HideExam, ReplacePaper, StartNow};
-use protocol::{ids::PaperRef, sitting::Sitting, time::Instant};
-use state::{Act, Change, Command, Rejection, SittingChange, State, SubjectCommand, slips::SlipCommand};
+use protocol::{exam::ExamId, ids::PaperRef, sitting::Sitting, time::Instant};
+use state::{
+    Act, Change, Command, Rejection, SittingChange, State, SubjectCommand, examiners::OwnersAct,
+    slips::SlipCommand,
+};
 
 use super::exams::is_untouched;
 use crate::{Caller, Handler, Service, ServiceError, access::approvals, lookup};
@@ -67,7 +70,7 @@ impl Handler for ReplacePaper {
         );
         let mut acts = Vec::new();
         service.centre.read(|state| {
-            check_paper(state, &caller, paper)?;
+            check_paper(state, &caller, exam, paper)?;
             for sitting in state.unclosed_sittings(exam) {
                 let Some(terms) = state.all_terms(sitting).next() else {
                     continue;
@@ -173,8 +176,9 @@ fn check_decides(state: &State, caller: &Caller) -> Result<(), ServiceError> {
     Ok(())
 }
 
-/// Refuses a paper that does not exist, or that is not the calling examiner's.
-fn check_paper(state: &State, caller: &Caller, paper: PaperRef) -> Result<(), ServiceError> {
+/// Refuses a paper for `exam` that does not exist, or that is not the calling examiner's. A colleague chooses none.
+fn check_paper(state: &State, caller: &Caller, exam: ExamId, paper: PaperRef) -> Result<(), ServiceError> {
+    state.check_owners_act(caller.examiner(), exam, OwnersAct::ChoosePaper)?;
     let is_own = caller.examiner().is_none_or(|own| state.has_paper(own, paper));
     let found = state.paper(paper).filter(|_| is_own);
     found.map(drop).ok_or_else(|| lookup::unknown_paper(paper))

@@ -5,6 +5,7 @@
 //! would cross between tests and the board, or between examiners.
 
 mod board_days;
+mod colleagues;
 mod command;
 #[cfg(test)]
 mod golden;
@@ -25,6 +26,7 @@ use protocol::{
 };
 use serde::{Deserialize, Serialize};
 
+pub use self::colleagues::OwnersAct;
 pub use self::command::{ExaminerCommand, NewTest};
 #[cfg(test)]
 pub(crate) use self::golden::{golden, prepare_golden};

@@ -62,6 +62,10 @@ impl Slips<'_> {
             .collect()
     }
 
+    fn lacks_codes(&self) -> bool {
+        self.is_examiners && self.all.iter().any(|slip| slip.access_code.is_none())
+    }
+
     fn takes_ids(&self) -> bool {
         self.is_examiners || self.all.iter().any(|slip| !slip.id.is_empty())
     }

@@ -39,7 +39,9 @@ impl Handler for PlanMakeUp {
             }
             Some(name) => {
                 let paper = lookup::paper_ref(name)?;
-                service.centre.read(|state| check_paper(state, &caller, paper))?;
+                service
+                    .centre
+                    .read(|state| check_paper(state, &caller, exam.id(), paper))?;
                 paper
             }
             None if new.draws => Box::pin(draw_again(&service, &caller, &exam)).await?,

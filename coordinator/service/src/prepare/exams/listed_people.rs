@@ -76,7 +76,7 @@ impl ListReader<'_> {
         let (state, examiner) = (self.state, self.caller.examiner());
         self.owner
             .is_none_or(|owner| !state.is_foreign_number(owner, number))
-            && examiner.is_none_or(|own| state.issues_slip(own, number))
+            && examiner.is_none_or(|own| state.may_enrol(own, number))
     }
 
     /// Returns the people in the order of the list, and the IDs that are known under another name.
@@ -158,7 +158,7 @@ impl ListReader<'_> {
     }
 
     /// Returns the person with this ID, and their newest registration. A colleague finds only people of the tests that
-    /// she runs, because she could otherwise print the slip of anybody whose ID she guessed.
+    /// she runs, because she could otherwise read the name of anybody whose ID she guessed.
     fn holder(&self, id: &str) -> Option<(CandidateId, &Registration)> {
         let number = self
             .state

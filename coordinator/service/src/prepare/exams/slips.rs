@@ -10,10 +10,16 @@ use ops_api::{
     },
 };
 use protocol::{
+    exam::ExamId,
     ids::CandidateId,
     roster::{access_code_hash, normal_access_code},
 };
-use state::{Command, State, SubjectCommand, exam::Exam, examiners::ExaminerCommand, slips::SlipCommand};
+use state::{
+    Command, State, SubjectCommand,
+    exam::Exam,
+    examiners::{ExaminerCommand, OwnersAct},
+    slips::SlipCommand,
+};
 
 use super::{correction::correct_in_exams, walk};
 use crate::{
@@ -53,6 +59,9 @@ impl Handler for RenewSlip {
 impl Handler for RenewSlips {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let exam = lookup::exam(&service, &self.exam)?;
+        service
+            .centre
+            .read(|state| state.check_owners_act(caller.examiner(), exam.id(), OwnersAct::RenewSlips))?;
         // An invigilator can let anybody sign in, so that code goes first. The new slips then end such sign-ins too.
         let tests: Vec<_> = service.centre.read(|state| {
             let all = state.tests_renewed_with(exam.id()).into_iter();
@@ -111,7 +120,7 @@ impl Handler for ListSlips {
             let (mut slips, timetable) = (Vec::new(), service.centre.read(State::timetable));
             walk(&service, exam.id(), &ids, |state, id, one| {
                 let code = present_code(&service, state, id)
-                    .filter(|code| may_read(state, &caller, id) && works(state, id, code));
+                    .filter(|code| may_read(state, &caller, exam.id(), id) && works(state, id, code));
                 // Applicants who were imported later have their codes in a codes file.
                 if code.is_some() || (one.application.is_empty() && ids.len() <= SLIPS_MAX) {
                     let sitting = state.sitting_of(exam.id(), one);
@@ -149,10 +158,13 @@ fn present_code(service: &Service, state: &State, id: CandidateId) -> Option<Str
     ))
 }
 
-/// An examiner whose test has another owner's number reads only its first code. So that owner can end her access by
-/// renewing the slip.
-fn may_read(state: &State, caller: &Caller, id: CandidateId) -> bool {
-    state.slip_renewed(id).is_none() || caller.examiner().is_none_or(|own| state.issues_slip(own, id))
+/// A colleague reads no code. The owner of a test that has another owner's number reads only its first code, so that the
+/// other owner can end her access by renewing the slip.
+fn may_read(state: &State, caller: &Caller, exam: ExamId, id: CandidateId) -> bool {
+    caller.examiner().is_none_or(|own| {
+        let is_owner = state.test(exam).is_some_and(|test| test.owner == own);
+        state.issues_slip(own, id) || (is_owner && state.slip_renewed(id).is_none())
+    })
 }
 
 fn works(state: &State, id: CandidateId, code: &str) -> bool {

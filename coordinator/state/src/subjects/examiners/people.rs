@@ -34,9 +34,14 @@ impl State {
         self.level() >= OWNED_NUMBERS_LEVEL && self.is_foreign_number(owner, id)
     }
 
-    /// Whether an examiner may read and replace a person's access code: she runs one of their tests that belongs to the
-    /// owner of their number.
+    /// Whether an examiner may read and replace a person's access code. A colleague may not, because the code also opens
+    /// the owner's tests that she does not run, now or later.
     pub fn issues_slip(&self, examiner: ExaminerId, id: CandidateId) -> bool {
+        self.owner_of_number(id) == Some(examiner) && self.may_enrol(examiner, id)
+    }
+
+    /// Whether an examiner runs one of a person's tests that belongs to the owner of their number.
+    pub fn may_enrol(&self, examiner: ExaminerId, id: CandidateId) -> bool {
         self.test_of_number(id).is_some_and(|home| {
             let side = self.side_of_exam(home);
             let mut all = std::iter::once(&home).chain(self.exams_of(id));

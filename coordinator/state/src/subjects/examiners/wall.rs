@@ -4,7 +4,7 @@
 //! 1. An examiner may issue only the commands listed here, and everything that they name must be hers.
 //! 2. Nobody may name something of the board's together with something of a test's.
 //! 3. An account without the role officer changes nothing of an examiner's.
-//! 4. A candidate number enters only its owner's tests, and only their examiners replace its code.
+//! 4. A candidate number enters only its owner's tests, and only that owner replaces its code.
 
 use std::collections::BTreeSet;
 
@@ -106,6 +106,7 @@ impl State {
         self.check_one_side(&things)?;
         if self.level() >= OWNED_NUMBERS_LEVEL {
             self.check_numbers(examiner, &stamped.command)?;
+            self.check_colleague(examiner, &stamped.command)?;
         }
         self.check_planned_batch(&stamped.command)?;
         self.check_district_of_test(&stamped.command)
@@ -114,6 +115,7 @@ impl State {
     /// Applies the fourth rule. `examiner` is the command's author.
     fn check_numbers(&self, examiner: Option<ExaminerId>, command: &Command) -> Result<(), Rejection> {
         let is_others = |id| examiner.is_some_and(|own| !self.issues_slip(own, id));
+        let is_unknown = |id| examiner.is_some_and(|own| !self.may_enrol(own, id));
         let refused = match command {
             Command::Subject(SubjectCommand::Slips(SlipCommand::Renew(id))) => {
                 Some(*id).filter(|id| is_others(*id))
@@ -123,7 +125,7 @@ impl State {
                     let owner = self.test(exam)?.owner;
                     let is_refused = |one: &&Entry| match self.registered(exam, one.id) {
                         Some(_) => one.code_hash.is_some() && is_others(one.id),
-                        None => self.is_foreign_number(owner, one.id) || is_others(one.id),
+                        None => self.is_foreign_number(owner, one.id) || is_unknown(one.id),
                     };
                     entries.iter().find(is_refused).map(|one| one.id)
                 })

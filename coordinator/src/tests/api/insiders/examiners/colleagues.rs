@@ -52,7 +52,13 @@ async fn a_colleagues_copy_has_other_numbers_and_her_removal_offers_new_codes() 
         set_colleagues(&board, test, &[FARID]).await;
     }
     let renew = format!("candidates/{}/slip", first.people[0]);
-    board.post(FARID, &renew, json!({})).await.unwrap();
+    refused(
+        board.post(FARID, &renew, json!({})).await,
+        "from another examiner",
+    );
+    let renewed = board.post(FARID, &first.path("new-codes"), json!({})).await;
+    refused(renewed, "only the test's owner");
+    assert_eq!(codes(&board, FARID, &first).await, [Value::Null, Value::Null]);
     let (copy, second) = (
         again(&board, FARID, &first, 2).await,
         again(&board, FARID, &first, 3).await,
@@ -66,7 +72,7 @@ async fn a_colleagues_copy_has_other_numbers_and_her_removal_offers_new_codes() 
     board.post(FARID, &copy.path("people"), people).await.unwrap();
     assert_eq!(codes(&board, FARID, &copy).await.len(), 2);
 
-    let known = codes(&board, FARID, &first).await;
+    let known = codes(&board, ESHA, &first).await;
     assert!(!offers_new_codes(&board, ESHA, &first).await);
     set_colleagues(&board, &first, &[]).await;
     assert!(offers_new_codes(&board, ESHA, &first).await);
@@ -146,5 +152,32 @@ async fn the_new_owner_of_a_test_can_end_the_former_owners_access() {
     let listed = board.hold_with(FARID, body).await;
     assert_eq!(listed.people[0], first.people[0], "the ID came with the test");
     assert_eq!(again(&board, FARID, &given, 3).await.people, first.people);
+    board.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_colleague_holds_a_make_up_but_puts_no_question_into_the_test() {
+    let board = Board::with_examiners().await;
+    let test = class(&board).await;
+    set_colleagues(&board, &test, &[FARID]).await;
+    let guess = board.seal(FARID, QUIZ).await;
+    let replaced = board
+        .post(FARID, &test.path("paper"), json!({ "paper": guess }))
+        .await;
+    refused(replaced, "only the test's owner");
+    let late = json!([{ "person": { "name": "Ila Inamdar" } }]);
+    board.post(FARID, &test.path("latecomers"), late).await.unwrap();
+    assert!(codes(&board, FARID, &test).await.iter().all(Value::is_null));
+
+    board.answer(&test, &[RIGHT]).await;
+    board.close_test(&test).await;
+    let mut body = json!({ "candidates": [test.people[1]], "opens": Board::now(), "paper": guess });
+    let path = test.path("make-ups");
+    refused(
+        board.post(FARID, &path, body.clone()).await,
+        "only the test's owner",
+    );
+    body["paper"].take();
+    board.post(FARID, &path, body).await.unwrap();
     board.stop().await;
 }

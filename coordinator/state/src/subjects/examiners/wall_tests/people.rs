@@ -103,3 +103,24 @@ fn a_given_test_takes_along_its_people_and_their_other_open_tests() {
     }
     assert!(state.runs_test(ESHA, unrelated.exam()));
 }
+
+#[test]
+fn a_colleague_changes_neither_a_code_nor_the_paper() {
+    let (mut state, [hers, his, _]) = three_sides();
+    issue(&mut state, "ops", Command::FinishUpgrade { level: 13 }).unwrap();
+    let add = ExaminerCommand::SetColleagues(hers.exam(), [FARID].into());
+    let add = decide(Act::Subject(SubjectCommand::Examiners(add)));
+    issue(&mut state, AS_ESHA, add).unwrap();
+    issue(&mut state, AS_ESHA, enrol(hers, hers.person, Some(Hash::ZERO))).unwrap();
+    let new_code = enrol(hers, hers.person, Some(Hash([1; 32])));
+    refused(&state, AS_FARID, new_code, "from another examiner");
+    let change = decide(Act::ChangeSitting(crate::SittingChange {
+        sitting: hers.sitting,
+        districts: [DistrictId(1)].into(),
+        change: crate::Change::Paper(his.paper),
+        reason: "Guess".into(),
+    }));
+    for command in [own(ExaminerCommand::RenewSlips(hers.exam())), change] {
+        refused(&state, AS_FARID, command, "only the test's owner");
+    }
+}

@@ -27,7 +27,6 @@ mod peer_papers;
 mod readiness;
 mod retired_tests;
 mod retirement;
-mod revision_max;
 mod stored;
 #[cfg(test)]
 pub(crate) mod tests;
@@ -63,7 +62,6 @@ use lapsed::Lapsed;
 pub use listing::Listing;
 use logging::log_change;
 use readiness::Readiness;
-use revision_max::RevisionMaxFile;
 use stored::Stored;
 use unlocked::Unlocked;
 pub use unlocked::{UnlockError, Unlocking};
@@ -96,7 +94,6 @@ struct Disk {
     amendments: Amendments,
     unlocked: Unlocked,
     as_of: AsOfFile,
-    revision_max: RevisionMaxFile,
     has_left: bool,
     /// The current drill. It is kept only in memory, so a restart ends it.
     drill: Option<Drill>,
@@ -114,7 +111,7 @@ impl Disk {
             .max()
             .unwrap_or_default();
         let mut catalogue = Catalogue::of(&self.documents, before, revision);
-        catalogue.revision_max = catalogue.revision_max.max(self.revision_max.get());
+        catalogue.as_of = self.as_of.get().map(|as_of| as_of.at);
         self.former.join(&mut catalogue);
         self.held_keys.join(&mut catalogue);
         self.lapsed.join(&mut catalogue);
@@ -166,7 +163,6 @@ impl Feed {
             amendments,
             unlocked,
             as_of: AsOfFile::open(&feed),
-            revision_max: RevisionMaxFile::open(&feed).map_err(failed)?,
             has_left: left.exists(),
             drill: None,
         };
@@ -337,9 +333,6 @@ impl Feed {
         disk.held_keys
             .note(&self.catalogue(), &after)
             .map_err(failed("token-keys"))?;
-        disk.revision_max
-            .note(after.revision_max)
-            .map_err(failed("revision-max"))?;
         disk.file.write_anew(&documents).map_err(failed("documents"))?;
         disk.documents = documents;
         self.publish(disk.catalogue(&after));
@@ -385,7 +378,6 @@ impl Feed {
             lapsed,
             amendments,
             unlocked,
-            revision_max,
             as_of: _,
             has_left: _,
             drill: _,
@@ -398,7 +390,6 @@ impl Feed {
             lapsed.write()?;
             amendments.write()?;
             unlocked.write()?;
-            revision_max.write()?;
         }
         drop(disk);
         self.shared.blobs.put_back()

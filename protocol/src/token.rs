@@ -40,12 +40,14 @@ pub struct Claims {
     pub only: Option<SittingId>,
 }
 
-/// Identifies a candidate's access code, as a node knew it at one revision of its feed.
+/// Identifies a candidate's access code, as a node knew it at one state of its feed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CodeClaim {
     /// The first bytes of the code's hash.
     tag: u32,
     revision: Revision,
+    /// The centre's time at which the feed was last complete, if it ever was.
+    as_of: Option<Instant>,
 }
 
 /// The claims about an attempt, which another node needs in order to take the attempt over.
@@ -78,17 +80,22 @@ pub struct AttemptClaim {
 }
 
 impl CodeClaim {
-    /// Creates the claim from a [`crate::roster::Candidate::code_hash`], and the revision of the document that has it.
-    pub fn new(code_hash: Hash, revision: Revision) -> Self {
+    /// Creates the claim from a [`crate::roster::Candidate::code_hash`], and the state of the feed that has it.
+    pub fn new(code_hash: Hash, revision: Revision, as_of: Option<Instant>) -> Self {
         let [first, second, third, fourth, ..] = code_hash.0;
         let tag = u32::from_be_bytes([first, second, third, fourth]);
-        Self { tag, revision }
+        Self { tag, revision, as_of }
     }
 
     /// Returns whether `known` is another code that came after this one. A node that has not heard of a new code yet
     /// knows an earlier one, and must accept the tokens that its peer has issued for the new code.
+    ///
+    /// The peer's feed must then be ahead both in revision and in time. Revisions go back when the centre is restored,
+    /// and times when its clock is corrected.
     pub fn is_replaced_by(self, known: Self) -> bool {
-        self.tag != known.tag && self.revision <= known.revision
+        let is_ahead =
+            self.revision > known.revision && known.as_of.is_none_or(|known| self.as_of > Some(known));
+        self.tag != known.tag && !is_ahead
     }
 }
 

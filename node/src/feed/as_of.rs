@@ -1,6 +1,6 @@
 //! Stores the centre's time at which this node's feed was last complete, whether over the line or from a bundle.
-//! Revisions alone cannot order those two sources, because a centre that was restored from a backup reuses them. Used
-//! by [`super::Feed`].
+//! Revisions alone cannot order those two sources, because a centre that was restored from a backup reuses them. The
+//! same holds for the access codes that tokens name. Used by [`super::Feed`].
 
 use std::{
     io,

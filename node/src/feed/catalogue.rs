@@ -101,8 +101,8 @@ pub struct Catalogue {
     pub drilled: BTreeMap<CandidateId, Candidate>,
     /// The revision of the newest document.
     pub revision: Revision,
-    /// The highest `revision` that this node has had. A restored centre goes back to lower revisions, but this stays.
-    pub revision_max: Revision,
+    /// The centre's time at which the feed was last complete. It advances without a notification.
+    pub as_of: Option<Instant>,
     /// A value that changes when the catalogue may have changed without a new revision: after a restore of the centre,
     /// the import of a bundle, or a telephone code.
     pub world: u64,
@@ -122,7 +122,6 @@ impl Catalogue {
         let mut catalogue = Self {
             entrants: before.updated_entrants(documents),
             revision,
-            revision_max: revision.max(before.revision_max),
             revisions_sum: documents
                 .values()
                 .fold(0, |sum, one| sum.wrapping_add(one.revision().0)),

@@ -270,7 +270,7 @@ async fn store(feed: &Feed, batch: &mut Batch, as_of: Option<Instant>) -> Result
         }
         feed.store(newer)?;
         if let Some(at) = as_of {
-            feed.note_as_of(&mut feed.disk(), at);
+            feed.complete_at(at);
         }
         Ok(())
     })

@@ -6,7 +6,7 @@ mod tests;
 
 use std::{
     collections::BTreeSet,
-    sync::{MutexGuard, PoisonError},
+    sync::{Arc, MutexGuard, PoisonError},
 };
 
 use bytes::Bytes;
@@ -118,10 +118,21 @@ impl Feed {
         self.shared.imports.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Records that the current documents were the complete feed at the centre's time `at`.
-    pub(super) fn note_as_of(&self, disk: &mut Disk, at: Instant) {
+    /// Records that the current documents were the complete feed at the centre's time `at`. Blocks on the disk.
+    pub(crate) fn complete_at(&self, at: Instant) {
+        self.note_as_of(&mut self.disk(), at);
+    }
+
+    fn note_as_of(&self, disk: &mut Disk, at: Instant) {
         let revision = self.catalogue().revision;
         disk.as_of.set(AsOf { at, revision });
+        // This happens every two seconds, so it neither rebuilds the catalogue nor wakes its watchers.
+        let mut catalogue = self
+            .shared
+            .catalogue
+            .write()
+            .unwrap_or_else(PoisonError::into_inner);
+        Arc::make_mut(&mut catalogue).as_of = Some(at);
     }
 }
 

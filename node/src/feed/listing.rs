@@ -111,7 +111,7 @@ impl Catalogue {
     pub fn code(&self, id: CandidateId) -> Option<CodeClaim> {
         let unlisted = || self.drilled.get(&id).or_else(|| self.former_candidates.get(&id));
         let known = self.person(id).or_else(unlisted)?;
-        Some(CodeClaim::new(known.code_hash, self.revision_max))
+        Some(CodeClaim::new(known.code_hash, self.revision, self.as_of))
     }
 
     /// Returns whether the candidate has got a new access code since the sign-in that led to this token. The token can

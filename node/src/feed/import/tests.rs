@@ -65,7 +65,7 @@ impl Node {
     fn follows(&self, minute: i64, entries: &[FeedEntry], gone: &[DocumentKey]) {
         let feed = self.feed();
         feed.reconcile(entries.to_vec(), gone).unwrap();
-        feed.note_as_of(&mut feed.disk(), Instant(minute * MINUTE));
+        feed.complete_at(Instant(minute * MINUTE));
     }
 
     fn name(&self) -> String {

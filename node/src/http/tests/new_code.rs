@@ -6,6 +6,7 @@ use protocol::{
     ids::ItemNo,
     merge::LatePolicy,
     roster::access_code_hash,
+    time::Instant,
     token::Claims,
 };
 use serde_json::{Value, json};
@@ -146,7 +147,9 @@ async fn a_node_that_hears_of_the_code_later_than_its_peer_accepts_the_new_token
         Node::open(&directories[1]).await,
     );
     let old = second.signed_in().await;
+    second.feed.complete_at(Instant(1_000));
     give_code(&first, NEW_CODE);
+    first.feed.complete_at(Instant(2_000));
     assert_ended(&first.get("sittings", &old).await);
     let new = signed_in_anew(&first).await;
     let started = token_of(&second.post(START, &new, &json!({})).await.ok());
@@ -160,24 +163,32 @@ async fn a_node_that_hears_of_the_code_later_than_its_peer_accepts_the_new_token
 
 #[tokio::test]
 async fn a_new_code_from_a_restored_centre_ends_a_sign_in_of_a_higher_revision() {
-    let directory = tempfile::tempdir().unwrap();
-    let node = Node::open(&directory).await;
-    let revision = node.feed.catalogue().revision;
+    let directories = [(); 2].map(|()| tempfile::tempdir().unwrap());
+    // The second node never gets the lost centre's last revisions.
+    let nodes = [
+        Node::open(&directories[0]).await,
+        Node::open(&directories[1]).await,
+    ];
+    let revision = nodes[0].feed.catalogue().revision;
     for _ in 0..3 {
-        give_code(&node, NEW_CODE);
+        give_code(&nodes[0], NEW_CODE);
     }
-    let old = signed_in_anew(&node).await;
-    let document = page_with(&node, "ABCDEFGHJKLMNPQQ");
-    node.feed
-        .reconcile(vec![FeedEntry { revision, document }], &[])
-        .unwrap();
-    assert_eq!(node.feed.catalogue().revision, revision);
-    assert_ended(&node.post(START, &old, &json!({})).await);
-    node.stop().await;
+    nodes[0].feed.complete_at(Instant(1_000));
+    let old = signed_in_anew(&nodes[0]).await;
+    for (node, directory) in nodes.into_iter().zip(&directories) {
+        let document = page_with(&node, "ABCDEFGHJKLMNPQQ");
+        node.feed
+            .reconcile(vec![FeedEntry { revision, document }], &[])
+            .unwrap();
+        node.feed.complete_at(Instant(2_000));
+        assert_eq!(node.feed.catalogue().revision, revision);
+        assert_ended(&node.post(START, &old, &json!({})).await);
+        node.stop().await;
 
-    let restarted = Feed::open(directory.path()).unwrap().catalogue();
-    let claims = token_keys(&restarted).unwrap().claims(&old).unwrap();
-    assert!(restarted.is_code_replaced(&claims));
+        let restarted = Feed::open(directory.path()).unwrap().catalogue();
+        let claims = token_keys(&restarted).unwrap().claims(&old).unwrap();
+        assert!(restarted.is_code_replaced(&claims));
+    }
 }
 
 #[tokio::test]

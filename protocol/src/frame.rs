@@ -10,8 +10,13 @@
 //! 24  4  count of records
 //! 28  32 hash of the previous frame (zero for the first)
 //! 60  n  records, each: varint length, bincode 2
+//! -42 10 salt            (absent in frames of 0.8.0 and earlier)
 //! -32 32 BLAKE3 of all bytes before
 //! ```
+//!
+//! Staff see a log's last hash while its answers are secret, and know or can guess most of a small frame. The random
+//! salt keeps them from testing guesses at the answers. Every release reads only the counted records, and hashes and
+//! carries whatever follows them, so the salt needs no new format version.
 
 mod choice;
 
@@ -28,6 +33,7 @@ use crate::{
 const MAGIC: [u8; 4] = *b"PKF\x01";
 const HEADER_BYTES: usize = 60;
 const HASH_BYTES: usize = 32;
+const SALT_BYTES: usize = 10;
 
 /// The initial buffer size for encoding a record. It fits a single-choice answer, for which an empty buffer would need
 /// four allocations.
@@ -144,8 +150,10 @@ impl Frame {
         for _ in 0..number_u32(bytes, 24) {
             (_, end) = next_record(body, end)?;
         }
-        let whole = bytes.get(..HEADER_BYTES + end + HASH_BYTES)?;
-        Self::parse(Bytes::copy_from_slice(whole)).ok()
+        [SALT_BYTES, 0].into_iter().find_map(|salt_bytes| {
+            let whole = bytes.get(..HEADER_BYTES + end + salt_bytes + HASH_BYTES)?;
+            Self::parse(Bytes::copy_from_slice(whole)).ok()
+        })
     }
 
     /// Builds a frame from its parts. The result has exactly the bytes that the original writer produced.
@@ -183,7 +191,7 @@ impl Frame {
         })
     }
 
-    /// Returns the encoded records, which are the bytes between the header and the hash.
+    /// Returns the encoded records and any salt, which are the bytes between the header and the hash.
     pub(crate) fn body(&self) -> Bytes {
         self.bytes.slice(HEADER_BYTES..self.bytes.len() - HASH_BYTES)
     }
@@ -335,7 +343,7 @@ impl FrameBuilder {
 
     /// Returns whether `record` still fits into the frame.
     pub fn fits(&self, record: &EncodedRecord) -> bool {
-        HEADER_BYTES + self.body.len() + record.frame_bytes() + HASH_BYTES <= FRAME_BYTES_MAX
+        HEADER_BYTES + self.body.len() + record.frame_bytes() + SALT_BYTES + HASH_BYTES <= FRAME_BYTES_MAX
     }
 
     /// Returns whether no record has been added yet.
@@ -352,7 +360,13 @@ impl FrameBuilder {
         Sequence(self.first.0 + u64::from(self.count) - 1)
     }
 
-    /// Builds the frame. Fails if it has no records.
+    /// Builds the frame with `salt`, which must be random. Fails if it has no records.
+    pub fn finish_salted(mut self, salt: [u8; SALT_BYTES]) -> Result<Frame, FrameError> {
+        self.body.extend_from_slice(&salt);
+        self.finish()
+    }
+
+    /// Builds the frame without a salt, as 0.8.0 and earlier did. Fails if it has no records.
     pub fn finish(self) -> Result<Frame, FrameError> {
         if self.count == 0 {
             return Err(FrameError::Empty);

@@ -111,7 +111,7 @@ impl Committer {
                 waiting.push((append, first));
             }
         }
-        Ok((frame.finish()?, waiting))
+        Ok((frame.finish_salted(rand::random())?, waiting))
     }
 
     /// Closes the log cleanly. Every frame that a peer may have is now on this disk too, so the [`SharedMark`] file,

@@ -51,6 +51,26 @@ fn frame_of(records: &[Record]) -> Frame {
 }
 
 #[test]
+fn a_frame_is_read_shipped_and_salvaged_with_or_without_salt() {
+    let record = answered(1, "");
+    let mut builder = FrameBuilder::new(log(), Sequence(10), Hash::ZERO);
+    builder.push(&EncodedRecord::new(&record).unwrap());
+    let frames = [
+        builder.finish_salted([7; SALT_BYTES]).unwrap(),
+        frame_of(std::slice::from_ref(&record)),
+    ];
+    for frame in frames {
+        assert_eq!(frame.records(), [(Sequence(10), Entry::Known(record.clone()))]);
+        let shipped = Frame::assemble(log(), frame.first(), frame.prev(), 1, &frame.body());
+        assert_eq!(shipped.as_ref(), Ok(&frame));
+        for rest in [&[][..], &[9; 50]] {
+            let found = Frame::parse_prefix(&[&frame.bytes()[..], rest].concat());
+            assert_eq!(found.as_ref(), Some(&frame));
+        }
+    }
+}
+
+#[test]
 fn a_flipped_byte_anywhere_is_noticed() {
     let frame = frame_of(&[answered(1, "2.5"), answered(2, "")]);
     for at in 0..frame.bytes().len() {

@@ -32,7 +32,7 @@ pub struct Chain {
 struct Link {
     /// The number of records in the frame.
     count: u32,
-    /// The frame's encoded records, without its header.
+    /// The frame's encoded records and its salt, without its header.
     body: Bytes,
 }
 

@@ -158,6 +158,21 @@ async fn every_waiter_gets_its_own_sequences_without_gaps_and_they_survive_a_reo
 }
 
 #[tokio::test]
+async fn whoever_knows_a_frames_records_cannot_compute_its_hash() {
+    let mut heads = Vec::new();
+    for _ in 0..2 {
+        let directory = tempfile::tempdir().unwrap();
+        let running = open(directory.path(), &Settings::default(), 1);
+        running.log.append(records(1, 1)).await.unwrap();
+        let head = *running.log.head().borrow();
+        heads.push((running.log.id(), head));
+        running.stop().await;
+    }
+    assert_eq!(heads[0].0, heads[1].0);
+    assert_ne!(heads[0].1.hash, heads[1].1.hash);
+}
+
+#[tokio::test]
 async fn a_log_that_was_shared_and_not_closed_gets_a_new_incarnation_and_keeps_the_old_one() {
     let directory = tempfile::tempdir().unwrap();
     let settings = Settings::default();

@@ -52,7 +52,7 @@ impl Erasure {
             self.bundles.discard_outdated()?;
         }
         let candidates = self.feed.erase_former_candidates(
-            |catalogue, former| eligibility::is_needed(catalogue, &self.table, former, now),
+            |catalogue, former, last| eligibility::is_needed(catalogue, &self.table, former, last, now),
             |id| {
                 self.bundles
                     .discard_outdated()

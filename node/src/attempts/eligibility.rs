@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use protocol::{
     amendment::Replacement,
-    ids::{AttemptKey, CandidateId},
+    ids::{AttemptKey, CandidateId, SittingId},
     roster::Candidate,
     sitting::Sitting,
     time::Instant,
@@ -64,13 +64,19 @@ pub fn is_theirs(
             }))
 }
 
-/// Returns whether this node may still have to serve a candidate who left its lists. While an exam runs, they may
-/// have begun it at another node whose records have not arrived. Somebody with a batch comes from an old roster, and
-/// was in no exam.
-pub fn is_needed(catalogue: &Catalogue, table: &AttemptTable, former: &Candidate, now: Instant) -> bool {
+/// Returns whether this node may still have to serve a candidate who left its lists. While a sitting up to `last`
+/// runs, they may have begun it at another node whose records have not arrived. Somebody with a batch comes from an old
+/// roster, and was in no exam.
+pub fn is_needed(
+    catalogue: &Catalogue,
+    table: &AttemptTable,
+    former: &Candidate,
+    last: SittingId,
+    now: Instant,
+) -> bool {
     catalogue.sittings.values().any(|sitting| {
         let is_running = (sitting.opens..sitting.closes.plus_ms(OVERRUN_MS)).contains(&now);
-        (is_running && sitting.exam_name().is_some() && former.batch.is_empty())
+        (is_running && sitting.id <= last && sitting.exam_name().is_some() && former.batch.is_empty())
             || table.has_begun(key(sitting.id, former.id))
     })
 }
@@ -106,6 +112,6 @@ pub fn candidates_of<'a>(
         .map(|one| one.id)
 }
 
-fn key(sitting: protocol::ids::SittingId, candidate: CandidateId) -> AttemptKey {
+fn key(sitting: SittingId, candidate: CandidateId) -> AttemptKey {
     AttemptKey { sitting, candidate }
 }

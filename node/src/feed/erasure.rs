@@ -2,24 +2,34 @@
 
 use std::{collections::BTreeSet, io};
 
-use protocol::{feed::DocumentKey, ids::CandidateId, roster::Candidate};
+use protocol::{
+    feed::DocumentKey,
+    ids::{CandidateId, SittingId},
+    roster::Candidate,
+};
 
 use super::{Catalogue, Cause, Documents, Feed, Stored};
 
 impl Feed {
     /// Erases the candidates whom the board removed or moved and who are not needed, and returns how many.
+    /// `is_needed` also gets the last sitting that the candidate may have begun.
     /// `erase_photo` runs before their rows are erased, so that a call after a crash still finds the candidates. Blocks
     /// on the disk.
     pub fn erase_former_candidates(
         &self,
-        is_needed: impl Fn(&Catalogue, &Candidate) -> bool,
+        is_needed: impl Fn(&Catalogue, &Candidate, SittingId) -> bool,
         erase_photo: impl Fn(CandidateId) -> io::Result<()>,
     ) -> io::Result<usize> {
         let disk = &mut *self.disk();
         let catalogue = self.catalogue();
+        let newest = catalogue.sittings.keys().copied().rfind(|id| !id.is_drill());
+        disk.former.note_last_sitting(newest.unwrap_or(SittingId(0)))?;
         // After a crash between two writes, somebody can be both a former candidate and on a list.
-        let is_done = |one: &&Candidate| !catalogue.knows(one.id) && !is_needed(&catalogue, one);
-        let ids: BTreeSet<CandidateId> = disk.former.erasable().filter(is_done).map(|one| one.id).collect();
+        let done = disk
+            .former
+            .erasable()
+            .filter(|(one, last)| !catalogue.knows(one.id) && !is_needed(&catalogue, one, *last));
+        let ids: BTreeSet<CandidateId> = done.map(|(one, _)| one.id).collect();
         if !ids.is_empty() {
             ids.iter().copied().try_for_each(erase_photo)?;
             // Rewrite the append-only file, because its outdated pages still contain the erased candidates' names.
@@ -54,13 +64,17 @@ mod tests {
     fn whom_a_restored_centre_lacks_is_kept_until_the_board_removes_them() {
         let directory = tempfile::tempdir().unwrap();
         let open = || Feed::open(directory.path()).unwrap();
-        let erase = || open().erase_former_candidates(|_, _| false, |_| Ok(())).unwrap();
+        let erase = || {
+            open()
+                .erase_former_candidates(|_, _, _| false, |_| Ok(()))
+                .unwrap()
+        };
         open().store(vec![page(9, vec![candidate(1, "Asha")])]).unwrap();
         open().reconcile(vec![page(5, Vec::new())], &[]).unwrap();
         assert_eq!(erase(), 0);
         open().store(vec![page(6, vec![candidate(1, "Asha")])]).unwrap();
         open().store(vec![page(7, Vec::new())]).unwrap();
-        let failed = open().erase_former_candidates(|_, _| false, |_| Err(io::Error::other("read-only")));
+        let failed = open().erase_former_candidates(|_, _, _| false, |_| Err(io::Error::other("read-only")));
         assert!(failed.is_err());
         assert_eq!([erase(), erase()], [1, 0]);
     }

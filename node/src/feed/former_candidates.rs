@@ -3,13 +3,17 @@
 //! [`crate::attempts::eligibility`] decides what they may still do.
 
 use std::{
-    collections::{BTreeSet, HashMap},
+    collections::{BTreeMap, BTreeSet, HashMap},
     io,
     path::{Path, PathBuf},
     sync::Arc,
 };
 
-use protocol::{codec, ids::CandidateId, roster::Candidate};
+use protocol::{
+    codec,
+    ids::{CandidateId, SittingId},
+    roster::Candidate,
+};
 use serde::de::DeserializeOwned;
 use store::whole_file;
 
@@ -20,6 +24,7 @@ use super::Catalogue;
 const LEFT_MAX: usize = 100_000;
 
 const LOST_FILE: &str = "left-by-restore";
+const LAST_SITTINGS_FILE: &str = "left-after";
 
 #[derive(Debug)]
 pub(super) struct FormerCandidates {
@@ -28,6 +33,9 @@ pub(super) struct FormerCandidates {
     /// The candidates who disappeared because the centre was restored from a backup. They are stored in
     /// [`LOST_FILE`].
     lost: BTreeSet<CandidateId>,
+    /// For each candidate, the newest sitting that this node knew soon after they had left. No node can have let them
+    /// begin a sitting that was planned later. They are stored in [`LAST_SITTINGS_FILE`].
+    last_sittings: BTreeMap<CandidateId, SittingId>,
 }
 
 /// The reason why candidates have disappeared from a list.
@@ -48,6 +56,7 @@ impl FormerCandidates {
         let candidates = candidates.into_iter().map(|one| (one.id, one)).collect();
         Ok(Self {
             lost: read(&path.with_file_name(LOST_FILE))?,
+            last_sittings: read(&path.with_file_name(LAST_SITTINGS_FILE))?,
             path,
             candidates: Arc::new(candidates),
         })
@@ -76,6 +85,8 @@ impl FormerCandidates {
             self.lost.extend(left.iter().filter(|id| before.knows(**id)));
         }
         self.lost.retain(|id| self.candidates.contains_key(id));
+        self.last_sittings
+            .retain(|id, _| self.candidates.contains_key(id));
         self.write()
     }
 
@@ -86,23 +97,41 @@ impl FormerCandidates {
         self.write()
     }
 
-    /// Returns the former candidates whom the board removed or moved, as opposed to those lost in a restore.
-    pub(super) fn erasable(&self) -> impl Iterator<Item = &Candidate> {
-        self.candidates
+    /// Records `newest` as the last sitting of each former candidate who has none yet. Durable on return.
+    pub(super) fn note_last_sitting(&mut self, newest: SittingId) -> io::Result<()> {
+        let before = self.last_sittings.len();
+        for id in self.candidates.keys() {
+            self.last_sittings.entry(*id).or_insert(newest);
+        }
+        if self.last_sittings.len() == before {
+            return Ok(());
+        }
+        self.write()
+    }
+
+    /// Returns the former candidates whom the board removed or moved, as opposed to those lost in a restore. Each comes
+    /// with the last sitting that they may have begun.
+    pub(super) fn erasable(&self) -> impl Iterator<Item = (&Candidate, SittingId)> {
+        let removed = self
+            .candidates
             .values()
-            .filter(|one| !self.lost.contains(&one.id))
+            .filter(|one| !self.lost.contains(&one.id));
+        removed.filter_map(|one| Some((one, *self.last_sittings.get(&one.id)?)))
     }
 
     /// Erases `ids` durably. If the write fails they stay in memory, so that the next call retries.
     pub(super) fn erase(&mut self, ids: &BTreeSet<CandidateId>) -> io::Result<()> {
         let before = Arc::clone(&self.candidates);
         Arc::make_mut(&mut self.candidates).retain(|id, _| !ids.contains(id));
+        self.last_sittings.retain(|id, _| !ids.contains(id));
         self.write().inspect_err(|_| self.candidates = before)
     }
 
     pub(super) fn write(&self) -> io::Result<()> {
         let lost = codec::encode_large(&self.lost).map_err(io::Error::other)?;
         whole_file::replace(&self.path.with_file_name(LOST_FILE), &lost)?;
+        let last_sittings = codec::encode_large(&self.last_sittings).map_err(io::Error::other)?;
+        whole_file::replace(&self.path.with_file_name(LAST_SITTINGS_FILE), &last_sittings)?;
         let mut left: Vec<&Candidate> = self.candidates.values().collect();
         left.sort_unstable_by_key(|one| one.id);
         let bytes = codec::encode_large(&left).map_err(io::Error::other)?;

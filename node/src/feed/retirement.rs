@@ -183,7 +183,10 @@ mod tests {
         assert_eq!(traces.map(|trace| is_on_disk(&directory, trace)), [true; 4]);
 
         assert_eq!(feed.forget_retired(|_| false).unwrap(), 3);
-        assert_eq!(feed.erase_former_candidates(|_, _| false, |_| Ok(())).unwrap(), 1);
+        assert_eq!(
+            feed.erase_former_candidates(|_, _, _| false, |_| Ok(())).unwrap(),
+            1
+        );
         feed.put_back().unwrap();
         assert_eq!(traces.map(|trace| is_on_disk(&directory, trace)), [false; 4]);
         assert!(feed.missing_blobs().is_empty() && feed.catalogue().sittings.is_empty());

@@ -6,6 +6,7 @@ mod by_batch;
 mod closed;
 mod decided;
 mod devices;
+mod erasure;
 mod exam;
 mod hall;
 mod handed_in;

@@ -94,7 +94,8 @@ fn a_stored_roster_is_erased_with_its_photos_and_every_later_document_stays() {
         photos.borrow_mut().push(id);
         Ok(())
     };
-    feed.erase_former_candidates(|_, _| false, erase_photo).unwrap();
+    feed.erase_former_candidates(|_, _, _| false, erase_photo)
+        .unwrap();
     assert_eq!(photos.into_inner(), [CandidateId(1)]);
     assert_no_trace(data);
     assert_has_only_the_later_documents(&Feed::open(data).unwrap());

@@ -71,7 +71,10 @@ fn a_retired_test_is_unlisted_at_once_and_leaves_the_disk_after_its_logs() {
     assert_eq!(feed.forget_retired(|_| true).unwrap(), 1);
     assert!(feed.catalogue().test(exam(1)).is_some() && feed.catalogue().sittings.len() == 1);
     assert_eq!(feed.forget_retired(|_| false).unwrap(), 4);
-    assert_eq!(feed.erase_former_candidates(|_, _| false, |_| Ok(())).unwrap(), 1);
+    assert_eq!(
+        feed.erase_former_candidates(|_, _, _| false, |_| Ok(())).unwrap(),
+        1
+    );
     let reopened = Feed::open(directory.path()).unwrap();
     assert_eq!(reopened.disk().documents.len(), 1);
     assert!(!reopened.has_blob(Hash::blake3(&SEALED)));

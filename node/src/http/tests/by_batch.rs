@@ -63,7 +63,7 @@ async fn an_attempt_in_it_is_replayed_and_takes_unsent_answers_though_its_candid
     node.sign_in(CANDIDATE, CODE).await.ok();
     assert_eq!(
         node.feed
-            .erase_former_candidates(|_, _| false, |_| Ok(()))
+            .erase_former_candidates(|_, _, _| false, |_| Ok(()))
             .unwrap(),
         1
     );
@@ -92,7 +92,13 @@ async fn a_running_exam_keeps_nobody_from_an_old_roster_who_has_not_begun() {
             batch: batch.into(),
             ..catalogue.person(KEY.candidate).unwrap().clone()
         };
-        eligibility::is_needed(&catalogue, node.attempts.table(), &former, Instant(OPENS))
+        eligibility::is_needed(
+            &catalogue,
+            node.attempts.table(),
+            &former,
+            KEY.sitting,
+            Instant(OPENS),
+        )
     };
     assert!(is_needed(CandidateId(5), "") && is_needed(KEY.candidate, "morning"));
     assert!(!is_needed(CandidateId(5), "morning"));

@@ -33,7 +33,7 @@ async fn a_bundle_imports_and_the_feed_does_not_grow_with_past_tests() {
         assert_eq!(feed.held().len(), count);
 
         feed.forget_retired(|_| false).unwrap();
-        feed.erase_former_candidates(|_, _| false, |_| Ok(())).unwrap();
+        feed.erase_former_candidates(|_, _, _| false, |_| Ok(())).unwrap();
         assert_eq!(feed.disk().documents.len(), count);
         assert!(feed.catalogue().former_candidates.is_empty() && feed.missing_blobs().is_empty());
     }

@@ -21,6 +21,9 @@ tables! {
         /// Whether each exam requires a lock, with the setting's feed revision. An exam that never required one has no
         /// row.
         required: Table<ExamId, (Revision, bool)> = Table::new(140_u8),
+        /// When each exam's lock was last taken off, since level 13. Its secret depends on this time. A counter would
+        /// repeat after a restore, and bring a leaked secret back.
+        taken_off: Table<ExamId, Instant> = Table::new(139_u8),
     }
 }
 
@@ -40,13 +43,14 @@ impl State {
     }
 
     /// Returns an exam's locked-computer setting as it appears in a site's feed, or `None` if it was never switched on.
-    /// Its secret stays the same when the setting is switched off and on again.
+    /// Switching it off replaces its secret, and with that the files and quit passwords of Safe Exam Browser.
     pub fn exam_lock(&self, site: Site, exam: ExamId) -> Option<ExamLock> {
         let (_, is_required) = self.subjects.locks.required.get(&exam)?;
+        let taken_off = self.subjects.locks.taken_off.get(&exam).copied();
         Some(ExamLock::new(
             exam,
             *is_required,
-            self.registry.lock_secret(site, exam)?,
+            self.registry.lock_secret(site, exam, taken_off)?,
         ))
     }
 
@@ -86,13 +90,16 @@ impl Rules for LockCommand {
         &self,
         state: &mut State,
         _: &str,
-        _: Instant,
+        at: Instant,
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
         let Self::Require(exam, is_required) = *self;
         if state.needs_lock(exam) != is_required {
             let row = (state.registry.bump(changes), is_required);
             state.subjects.locks.required.put(changes, exam, row);
+            if !is_required && state.level() >= 13 {
+                state.subjects.locks.taken_off.put(changes, exam, at);
+            }
         }
         Ok(Outcome::Done)
     }

@@ -66,6 +66,11 @@ async fn an_exams_lock_reaches_the_nodes_and_each_district_gets_only_its_own_fil
     );
     assert!(!sent_since(before).unwrap().is_required);
     set("asha", true).await.unwrap();
-    assert_eq!(board.get("asha", "exams/tet/seb").await.unwrap(), files);
+    // Taking the lock off and putting it on again replaces a leaked file and password.
+    let renewed = &board.get("asha", "exams/tet/seb").await.unwrap()[0];
+    assert_ne!(renewed["quit_password"], mumbai["quit_password"]);
+    let lock = sent_since(before).unwrap();
+    let settings = Settings::new(&lock, mumbai["url"].as_str().unwrap());
+    assert_eq!(renewed["text"], export::seb::file(&settings));
     board.stop().await;
 }

@@ -295,8 +295,14 @@ impl Registry {
 
     /// Returns the secret for an exam's locked computers at a site. It never changes, because configuration files that
     /// were handed out must stay valid after a node's removal.
-    pub(crate) fn lock_secret(&self, site: Site, exam: protocol::exam::ExamId) -> Option<Hash> {
-        self.site_key(&format!("lock of exam {}", exam.0), site, 0)
+    pub(crate) fn lock_secret(
+        &self,
+        site: Site,
+        exam: protocol::exam::ExamId,
+        since: Option<Instant>,
+    ) -> Option<Hash> {
+        let since = since.map(|at| format!(" since {}", at.0)).unwrap_or_default();
+        self.site_key(&format!("lock of exam {}{since}", exam.0), site, 0)
     }
 
     pub(crate) fn site_info(&self, site: Site) -> Option<SiteInfo> {

@@ -5,6 +5,7 @@ mod later;
 
 use ops_api::{LaterAnswerStatus, ReceiptAnswer, machines::logs::CheckReceipt};
 use protocol::{
+    cluster::SignedEndorsement,
     hash::Hash,
     merge::{LatePolicy, MergedAttempt},
     receipt::{Receipt, SignedReceipt},
@@ -21,6 +22,7 @@ impl Handler for CheckReceipt {
         let signed = self.body.receipt.signed();
         let signed = signed
             .ok_or_else(|| ServiceError::bad_request("log or signature of the receipt cannot be read"))?;
+        let endorsement = self.body.receipt.signed_endorsement();
         let (reader, receipt) = (service.clone(), signed.receipt.clone());
         let look = move || {
             let contradicted = reader.centre.contradicts(receipt.log, receipt.checkpoint)?;
@@ -35,7 +37,13 @@ impl Handler for CheckReceipt {
                 .clone()
                 .filter(|one| is_handed_in(one, &signed.receipt));
             let attempt = admitted.or_else(|| attempts.get(signed.receipt.attempt.candidate));
-            answer(state, attempt, &signed, contradicted, &later)
+            answer(
+                state,
+                attempt,
+                (&signed, endorsement.as_ref()),
+                contradicted,
+                &later,
+            )
         });
         if let Some(set) = service
             .centre
@@ -59,13 +67,13 @@ impl Handler for CheckReceipt {
 fn answer(
     state: &state::State,
     attempt: Option<MergedAttempt>,
-    signed: &SignedReceipt,
+    (signed, endorsement): (&SignedReceipt, Option<&SignedEndorsement>),
     contradicted: bool,
     later: &LaterAnswers,
 ) -> ReceiptAnswer {
     let receipt = &signed.receipt;
     let mut differences = Vec::new();
-    let genuine = is_genuine(state, signed, &mut differences);
+    let genuine = is_endorsed(state, signed, endorsement) || is_genuine(state, signed, &mut differences);
     let is_sealed = state.are_answers_sealed(receipt.attempt.sitting);
     // While answers are sealed, compare only genuine receipts. A forged one could be used to test a guess at somebody's
     // answers.
@@ -173,6 +181,17 @@ fn on_sheet(
 fn is_handed_in(attempt: &MergedAttempt, receipt: &Receipt) -> bool {
     let standing = attempt.submission().map(|standing| standing.submission.digest);
     attempt.handed_in().is_some() && standing == Some(receipt.digest)
+}
+
+/// Returns whether this cluster has endorsed the key that signed the receipt. After a restore, the state may lack that
+/// node, or have another under its id.
+fn is_endorsed(
+    state: &state::State,
+    signed: &SignedReceipt,
+    endorsement: Option<&SignedEndorsement>,
+) -> bool {
+    let both = endorsement.zip(state.evidence_keys());
+    both.is_some_and(|(endorsement, keys)| signed.check(endorsement, &keys.public).is_ok())
 }
 
 fn is_genuine(state: &state::State, signed: &SignedReceipt, differences: &mut Vec<String>) -> bool {

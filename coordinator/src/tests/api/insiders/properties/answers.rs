@@ -2,13 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use cluster::keys::{cluster_key::ClusterKey, evidence};
 use ops_api::{Spec, operations::specs};
 use protocol::{
     digest,
     hash::Hash,
-    ids::{AttemptKey, CandidateId, ItemNo, LogId, OptionId, SittingId},
+    ids::{AttemptKey, CandidateId, DistrictId, ItemNo, LogId, OptionId, SittingId},
     receipt::Receipt,
-    receipt_text::ReceiptForm,
+    receipt_text::{EndorsementText, ReceiptForm},
     record::{Event, SubmittedBy},
     response::Response,
     time::Instant,
@@ -275,7 +276,26 @@ async fn counts_times_genuine_receipts_and_a_closed_sittings_frames_stay_readabl
         checked["differences"]
     ]);
     assert_eq!(shown, json!([true, true, null, []]));
+    a_lost_node_whose_id_was_given_out_again_still_proves_its_receipt(&board).await;
     board.stop().await;
+}
+
+/// The second node's key stands for that of a node which had the first one's id before a restore.
+async fn a_lost_node_whose_id_was_given_out_again_still_proves_its_receipt(board: &Board) {
+    let key = ClusterKey::read(&board.cluster.path("cluster.key")).unwrap();
+    let keys = evidence::keys(board.cluster.running.centre(), &key)
+        .await
+        .unwrap();
+    let node = (board.logs.lock().unwrap()[0].0.node, DistrictId(1));
+    for (endorsed, is_genuine) in [(0, false), (1, true)] {
+        let endorsed = board.node_keys[endorsed].verifying_key().to_bytes();
+        let credentials = evidence::endorse(&keys, &key, node, endorsed).unwrap();
+        let mut body = receipt(board, 2, 1);
+        body["receipt"]["endorsement"] = json!(EndorsementText::of(&credentials.endorsement));
+        let checked = board.post("auditor", "receipts/check", body).await.unwrap();
+        assert_eq!(checked["genuine"], is_genuine, "{checked}");
+        assert_eq!(checked["differences"] == json!([]), is_genuine, "{checked}");
+    }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -94,7 +94,7 @@ pub struct PublicationRow {
     pub stage: Stage,
     /// The board's public note.
     pub note: String,
-    /// The officers who approved the publication, or who recovered it after a restore.
+    /// The officers who approved the publication. If a restore has lost their names, it says so, and who took it back.
     pub by: String,
     /// When the first officer asked for it. Its manifest has this time.
     pub at: i64,

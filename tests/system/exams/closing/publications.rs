@@ -147,7 +147,8 @@ pub(super) async fn take_back_and_correct(
         officers[0].ctl(&command).await
     };
     take_back("provisional").await?;
-    take_back("final").await?;
+    let row = take_back("final").await?;
+    ensure!(row["by"].to_string().contains("(taken back by "), "{row}");
     let mut signed = Vec::new();
     for folder in ["provisional", "final"] {
         signed.push(verified(cluster, &format!("@{folder}")).await?["root"].take());

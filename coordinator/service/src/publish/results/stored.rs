@@ -27,6 +27,9 @@ pub(super) struct Brief {
     /// was taken back, or made before version 0.9.0.
     #[serde(default)]
     pub(super) fingerprint: Option<Hash>,
+    /// Whether the row names who took the publication back. The signed files do not name those who published it.
+    #[serde(default)]
+    pub(super) is_taken_back: bool,
 }
 
 pub(super) fn brief(row: &state::results::Publication) -> Brief {
@@ -74,7 +77,8 @@ pub(super) fn last(service: &Service, exam: ExamId) -> Result<Option<Arc<Publica
     row.map(|row| read(service, exam, &row)).transpose()
 }
 
-/// Stores `publication` as the exam's draft, and returns the row by which a command refers to it.
+/// Stores `publication` as the exam's draft, and returns the row by which a command refers to it. Only a
+/// publication that is taken back has no `fingerprint`.
 pub(super) async fn write(
     (service, caller): (&Service, &Caller),
     exam: ExamId,
@@ -105,6 +109,7 @@ pub(super) async fn write(
         candidates: manifest.candidates,
         counts: manifest.counts,
         fingerprint,
+        is_taken_back: fingerprint.is_none(),
     };
     Ok(state::results::Publication {
         number: manifest.heading.number,

@@ -38,7 +38,14 @@ pub(super) fn shown(row: &Approved<state::results::Publication>) -> PublicationR
         number: row.value.number,
         stage: row.value.stage,
         note: brief.note,
-        by: row.by.clone(),
+        by: if brief.is_taken_back {
+            format!(
+                "officers whose names a restore has lost (taken back by {})",
+                row.by
+            )
+        } else {
+            row.by.clone()
+        },
         at: brief.at,
         root: row.value.root.to_string(),
         editions: brief.editions,

@@ -1,5 +1,7 @@
 //! The addresses to which candidates are sent, and their approval by two officers.
 
+use std::collections::BTreeSet;
+
 use ops_api::publish::portal::{ApprovePortalLinks, ListPortalLinks, PortalLink};
 use state::{Act, State, SubjectCommand, portal::PortalCommand};
 
@@ -20,14 +22,16 @@ impl Handler for ListPortalLinks {
 
 impl Handler for ApprovePortalLinks {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        let (links, urls) = (service.centre.read(State::links), self.body.urls);
+        let links = service.centre.read(State::links);
+        let typed = self.body.urls.iter();
+        let urls: BTreeSet<String> = typed.map(|url| url.trim().trim_end_matches('/').into()).collect();
         if let Some(unknown) = urls.iter().find(|url| links.iter().all(|one| one.url != **url)) {
             return Err(ServiceError::not_found(format!(
                 "there is no link to {}; write an address as the list of links has it",
                 unknown.escape_debug()
             )));
         }
-        let command = PortalCommand::ApproveLinks(urls.into_iter().collect());
+        let command = PortalCommand::ApproveLinks(urls);
         approvals::decide(&service, &caller, Act::Subject(SubjectCommand::Portal(command))).await
     }
 }

@@ -224,7 +224,7 @@ async fn an_engineers_portal_is_linked_only_once_two_officers_have_approved_it()
     let invited = json!({ "url": other, "is_offline": true, "takes_objections": true });
     board.post("engineer", "portals", invited).await.unwrap();
     let approve = async |who, url| {
-        let body = json!({ "urls": [url] });
+        let body = json!({ "urls": [format!("{url}/")] });
         board.post(who, "portal-links/approve", body).await
     };
     let held = async || board::Board::read(&stick.file("board").await).unwrap();

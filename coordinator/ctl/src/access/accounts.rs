@@ -309,11 +309,23 @@ async fn invite(
 
 /// Prints an account's invitation. A failure to fetch it is only a warning, because the account exists regardless.
 pub(crate) async fn show_invitation(account: String, client: &Client, output: &Output) {
-    match client.call(GetInvitation { account }).await {
+    let request = GetInvitation {
+        account: account.clone(),
+    };
+    match client.call(request).await {
         Ok(part) => output.note(&invitation(&part)),
-        Err(failure) => output.warn(&format!(
-            "{failure}; the command is parikshactl account invitation"
-        )),
+        Err(failure) => output.warn(&without_invitation(&account, &failure)),
+    }
+}
+
+fn without_invitation(name: &str, failure: &Failure) -> String {
+    let command = format!("parikshactl account invitation \"{name}\"");
+    match failure {
+        // The caller has just approved the reset of their own account.
+        Failure::Refused(problem) if problem.status == 401 => format!(
+            "you are signed out now. The other officer gets your invitation with: {command}\nThen run: parikshactl account activate \"{name}\""
+        ),
+        _ => format!("the invitation was not fetched: {failure}\nThe command for it is: {command}"),
     }
 }
 
@@ -358,4 +370,16 @@ fn list(rows: &[AccountRow]) -> String {
         &["name", "roles", "districts", "phone", "since", "state"],
         rows.iter().map(cells),
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_officer_who_has_approved_her_own_reset_is_sent_to_the_other_officer() {
+        let ended = serde_json::json!({ "type": "", "title": "", "status": 401, "detail": "sign in again" });
+        let advice = without_invitation("Asha", &Failure::Refused(serde_json::from_value(ended).unwrap()));
+        assert!(advice.contains("The other officer gets") && !advice.contains("sign in again"));
+    }
 }

@@ -93,9 +93,9 @@ impl Sheets {
     /// not hold up the others.
     async fn finish_pending(&self) -> bool {
         let pending: Vec<_> = self.centre.read(|state| {
-            let writing = state
-                .all_editions()
-                .filter(|(exam, row)| row.stage == Stage::Writing && state.lost_edition(*exam).is_none());
+            let writing = state.all_editions().filter(|(exam, row)| {
+                row.stage == Stage::Writing && state.edition_to_take_back(*exam).is_none()
+            });
             writing.map(|(exam, row)| (exam, row.edition.clone())).collect()
         });
         let mut results = Vec::new();

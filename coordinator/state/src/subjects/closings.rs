@@ -275,10 +275,17 @@ impl State {
             .filter(|lost| *lost as usize > held)
     }
 
-    /// Returns [`Self::lost_edition`] for each exam that has one. The exam itself may be lost too.
+    /// Returns [`Self::lost_edition`] if that must be taken back before the exam can go on. A test is closed again
+    /// instead, because its examiner has no copy of the sheets, and no observer has their root.
+    pub fn edition_to_take_back(&self, exam: ExamId) -> Option<u32> {
+        self.lost_edition(exam)
+            .filter(|_| self.level() < 13 || self.test(exam).is_none())
+    }
+
+    /// Returns [`Self::edition_to_take_back`] for each exam that has one. The exam itself may be lost too.
     pub fn lost_editions(&self) -> impl Iterator<Item = (ExamId, u32)> {
         let noted = self.subjects.closings.lost.iter();
-        noted.filter_map(|(exam, _)| Some((*exam, self.lost_edition(*exam)?)))
+        noted.filter_map(|(exam, _)| Some((*exam, self.edition_to_take_back(*exam)?)))
     }
 
     /// Returns when the centre was last restored or recovered. It may lack editions that were signed before then.

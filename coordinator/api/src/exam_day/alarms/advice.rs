@@ -18,7 +18,7 @@ impl Alarm {
             Kind::NearLimit { .. } if is_node => format!(". When nobody sits there, give `parikshactl node remove {place}` and join it anew"),
             Kind::SittingsLost { .. } => ". `parikshactl sitting lost` shows them, `parikshactl sitting take-back NUMBER` plans one again as it was".into(),
             Kind::ClosingLost { exam: Some(exam), .. } => format!(". If `parikshactl sitting lost` shows sittings of it, take those back first. Then take the closing back from the board's copy: `parikshactl exam take-back {exam} DIR`"),
-            Kind::ClosingLost { exam: None, .. } => ". Create the exam under its old name, and take back what `parikshactl sitting lost` shows. Then take the closing back from the board's copy: `parikshactl exam take-back EXAM DIR`".into(),
+            Kind::ClosingLost { exam: None, .. } => ". Create the exam under its old name, and take back what `parikshactl sitting lost` shows. Then take the closing back from the board's copy: `parikshactl exam take-back EXAM DIR`. If it was a test, there is no such copy: let its examiner create it again under its old title".into(),
             Kind::ResultOutdated { exam, .. } => format!(". Publish a revised result: `parikshactl exam publish {exam} --stage correction --note TEXT`"),
             Kind::CorrectionNotScheduled { exam, publication } => format!(". This ends when it goes live. If it has no time yet, put it there: `parikshactl portal schedule {exam} {publication} --at now`"),
             Kind::OfficerReset { account, .. } => format!(". Unless the board wants that, an officer must cancel it: `parikshactl account cancel-reset \"{account}\"`"),

@@ -113,7 +113,7 @@ impl Alarm {
             Kind::NearLimit { .. } => ". If coming exams need more, set up a new installation for them, and keep this one for its results",
             Kind::SittingsLost { .. } => ". Take each back, which plans it again as it was",
             Kind::ClosingLost { exam: Some(_), .. } => ". Take back its lost sittings, if any, and then the closing from the board's copy of the sheets",
-            Kind::ClosingLost { exam: None, .. } => ". Create the exam under its old name, take back its sittings, and then the closing from the board's copy of the sheets",
+            Kind::ClosingLost { exam: None, .. } => ". Create the exam under its old name, take back its sittings, and then the closing from the board's copy of the sheets. If it was a test, there is no such copy: let its examiner create it again under its old title",
             Kind::ResultOutdated { .. } => ". Publish a revised result",
             Kind::CorrectionNotScheduled { .. } => ". Put it on the portal",
             Kind::LinksNotApproved { .. } => ". Approve the links",

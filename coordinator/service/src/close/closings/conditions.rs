@@ -37,7 +37,7 @@ pub(crate) async fn require_nodes_after_restore(service: &Service) -> Result<(),
         return Ok(());
     }
     Err(ServiceError::conflict(format!(
-        "this main server was restored, and only its exam servers know whether it had closed this exam; {heard} of {nodes} {} connected. Wait for half of them or for a day, or take the closing back from the board's copy",
+        "this main server was restored, and only its exam servers know whether it had closed this exam; {heard} of {nodes} {} connected. Wait for half of them or for a day",
         plural::form(heard, "is", "are")
     )))
 }

@@ -60,6 +60,11 @@ pub(crate) fn for_examiner(state: &State, exam: ExamId) -> Vec<TestWait> {
             moment(state.zone(), at)
         )
     });
+    // After a copy of the data folder was put back, only the nodes may know of it.
+    let restored = restored.or_else(|| {
+        state.lost_edition(exam)?;
+        Some("The main server was put back from a copy that lacks a closing of this test. Check its people, times and key, and repeat what is missing, also the closing.".to_owned())
+    });
     let cut_off = cut_off(state, exam).len();
     let outage = (cut_off > 0).then(|| {
         format!(

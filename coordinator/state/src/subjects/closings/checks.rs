@@ -101,7 +101,7 @@ impl State {
         let why = match self.editions(exam).next_back().map(|row| &row.stage) {
             Some(Stage::Writing) => "is still getting its answer sheets; try again in a minute".to_owned(),
             Some(Stage::TakingBack(_)) => "is taking its closing back; finish that first".to_owned(),
-            Some(Stage::Signed(..)) | None => match self.lost_edition(exam) {
+            Some(Stage::Signed(..)) | None => match self.edition_to_take_back(exam) {
                 Some(lost) => format!(
                     "had edition {lost} of its answer sheets before this main server was restored; take the closing back from the board's copy"
                 ),

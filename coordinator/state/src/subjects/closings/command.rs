@@ -179,7 +179,7 @@ impl Rules for ClosingCommand {
             Self::Enlist(_, ids) => count_within("candidates at once", ids.len(), ROSTER_PAGE_MAX),
             Self::Sign { exam, number, .. }
                 if unsigned(state, *exam, *number)?.stage == Stage::Writing
-                    && state.lost_edition(*exam).is_some() =>
+                    && state.edition_to_take_back(*exam).is_some() =>
             {
                 Err(Rejection::NotPossible(format!(
                     "edition {number} was signed before this main server was restored; take it back"

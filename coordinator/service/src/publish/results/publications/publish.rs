@@ -352,7 +352,8 @@ pub(crate) fn unfinished(state: &State, exam: ExamId, stage: Stage) -> Vec<Strin
             .refusal(state.publications(exam).map(|one| one.value.stage))
             .map(str::to_owned),
     );
-    if state.lost_edition(exam).is_some() || state.editions(exam).any(|row| row.signature().is_none()) {
+    if state.edition_to_take_back(exam).is_some() || state.editions(exam).any(|row| row.signature().is_none())
+    {
         found.push("an edition of the answer sheets is still being written, or must be taken back; finish that first".into());
     }
     let is_due = |one: &&protocol::sitting::Sitting| {
@@ -376,6 +377,9 @@ fn warnings(state: &State, view: &View) -> Vec<String> {
     let mut found: Vec<_> = own
         .map(|one| format!("sitting {}: {}", one.sitting, one.text()))
         .collect();
+    if !state.is_examiners_exam(Some(exam)) {
+        found.extend(state.marked_officer_warnings());
+    }
     let (decisions, districts) = (&view.inputs.decisions, &view.sheets.manifest().districts);
     found.extend(
         decisions

@@ -1,8 +1,8 @@
 //! From a test's last answer to its marks: closing by itself and by hand, later answers, essays and the key.
 
-use protocol::{ids::SittingId, response::Response, time::Instant};
+use protocol::{exam::ExamId, ids::SittingId, response::Response, time::Instant};
 use serde_json::{Value, json};
-use state::{Command, SubjectCommand, deliveries::DeliveryCommand};
+use state::{Command, SubjectCommand, closings::ClosingCommand, deliveries::DeliveryCommand};
 
 use super::{
     super::{
@@ -154,5 +154,32 @@ async fn an_examiner_marks_her_essays_alone_and_a_marker_cannot() {
         .await
         .unwrap();
     assert_eq!(ending(&board, &test).await["step"], "show");
+    board.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_test_whose_closing_is_lost_waits_for_its_examiner_who_closes_it_again() {
+    let board = Board::with_examiners().await;
+    let lost = ClosingCommand::NoteLost(ExamId::of("test-quiz"), 1);
+    let (centre, lost) = (board.cluster.running.centre(), SubjectCommand::Closing(lost));
+    centre.propose("node", Command::Subject(lost)).await.unwrap();
+    let status = async || board.get("asha", "status").await.unwrap().to_string();
+    assert!(status().await.contains("create it again under its old title"));
+
+    let test = board.hold(ESHA, "Quiz", QUIZ).await;
+    assert!(!status().await.contains("closing-lost"));
+    let options = json!({ "closes_itself": true });
+    board.post(ESHA, &test.path("options"), options).await.unwrap();
+    board.answer(&test, &[RIGHT, WRONG]).await;
+    confirm(&board, &test).await;
+    let waiting = ending(&board, &test).await;
+    let wait = &waiting["waits_for"][0];
+    assert_eq!(wait["kind"], "examiner", "{waiting}");
+    assert!(wait["text"].to_string().contains("also the closing"), "{waiting}");
+
+    board.post(ESHA, &test.path("ending"), json!({})).await.unwrap();
+    await_sheets(&board, &test, 1).await;
+    let shown = board.get(ESHA, &test.path("ending")).await.unwrap();
+    assert_eq!(shown["step"], "show", "{shown}");
     board.stop().await;
 }

@@ -130,6 +130,7 @@ async fn irregularities(
         own.map(|one| format!("sitting {}: {}", one.sitting, one.text()))
             .collect()
     });
+    all.extend(service.centre.read(State::marked_officer_warnings));
     all.extend(found.irregularities.iter().cloned());
     all.extend(crate::prepare::repeats::of_sittings(service, sittings).await?);
     // With no attempt at all, the preview's own count says as much.

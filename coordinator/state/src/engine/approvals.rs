@@ -246,6 +246,7 @@ impl State {
         }
         self.update_shares_after(act, changes);
         self.drop_settled_resets(act, changes);
+        self.pass_mark_on(act, changes);
         if let Act::Access(AccessChange::ResetAccount(name)) = act {
             self.drop_requests_of(name, changes);
         }

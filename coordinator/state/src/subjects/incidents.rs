@@ -18,7 +18,7 @@ use crate::{
     rules::Rules,
     state::State,
     storage::{any_table::tables, row::Number, table::Table},
-    subjects::{irregularities::Irregularity, portal::PortalIrregularity},
+    subjects::{irregularities::Irregularity, officer_resets::MarkedOfficer, portal::PortalIrregularity},
 };
 
 /// The maximum number of incidents marked as seen. Each takes 30 bytes.
@@ -64,10 +64,12 @@ pub enum IncidentSource {
     Irregular(Irregularity),
     /// One person alone changed what the portals show or accept.
     Portal(PortalIrregularity),
+    /// One person at a machine may have taken an officer's account.
+    Officer(MarkedOfficer),
 }
 
 impl State {
-    /// Returns all incidents: alarms about logs, then irregularities, then the nodes' notes with the newest note first.
+    /// Returns all incidents: marked officers, alarms about logs, then irregularities, then the nodes' notes with the newest note first.
     pub fn incidents(&self) -> Vec<Incident> {
         let alarms = self.alarms.iter().map(|(number, alarm)| {
             let id = number.0.rotate_left(32) ^ alarm.count;
@@ -86,7 +88,11 @@ impl State {
         let of_portals = self
             .portal_irregularities()
             .map(|(id, one)| (id, IncidentSource::Portal(one.clone())));
-        alarms
+        let of_officers = self
+            .marked_officers()
+            .map(|one| (one.id(), IncidentSource::Officer(one)));
+        of_officers
+            .chain(alarms)
             .chain(of_portals)
             .chain(irregular)
             .chain(notes.map(|(id, note)| (id.0, IncidentSource::Note(note.clone()))))

@@ -2,6 +2,10 @@
 //! reset an officer's account alone. That must first be announced, and any officer can cancel it for two days.
 //!
 //! The service accepts the announcement and the reset only from the machine, and a cancellation only from an officer.
+//!
+//! Whoever finishes a reset could keep the account, and so act as that officer. The account therefore stays marked, and
+//! so does every officer whose invitation only marked officers could fetch. An invitation through an unmarked officer
+//! ends the mark.
 
 use numbered::numbered;
 use protocol::time::Instant;
@@ -31,6 +35,45 @@ tables! {
     pub(crate) struct OfficerResets {
         /// When each waiting reset was announced, by the number of its account.
         announced: Table<Number, Instant> = Table::new(95_u8),
+        /// The marked accounts, by their numbers. A removed account keeps its row.
+        marked: Table<Number, Mark> = Table::new(166_u8),
+    }
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+struct Mark {
+    at: Instant,
+    /// Whether marked officers invited the account, which was not itself reset from a machine.
+    is_inherited: bool,
+}
+
+/// An officer's account that one person at a machine of the main server may control.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct MarkedOfficer {
+    pub name: String,
+    /// When the account was reset or invited.
+    pub at: Instant,
+    is_inherited: bool,
+}
+
+impl MarkedOfficer {
+    /// Returns the id of the mark as an incident. It changes with each further reset from a machine.
+    pub(crate) fn id(&self) -> u64 {
+        let hash = blake3::hash(format!("reset {} {}", self.at.0, self.name).as_bytes());
+        u64::from_be_bytes(std::array::from_fn(|index| hash.as_bytes()[index]))
+    }
+
+    /// Says what happened to the account, and what to check.
+    pub fn text(&self) -> String {
+        let how = if self.is_inherited {
+            "invited only by accounts that were reset"
+        } else {
+            "reset by one person"
+        };
+        format!(
+            "the account of the officer {0} was {how} at {MACHINE}; ask {0} in person whether they can sign in",
+            self.name
+        )
     }
 }
 
@@ -49,6 +92,76 @@ impl State {
     pub fn reset_due(&self, account: &Account) -> Option<Instant> {
         let announced = &self.subjects.officer_resets.announced;
         Some(announced.get(&Number(account.number))?.plus_ms(DELAY_MS))
+    }
+
+    /// Returns the marked accounts, including removed ones.
+    pub fn marked_officers(&self) -> impl Iterator<Item = MarkedOfficer> {
+        let marked = self.subjects.officer_resets.marked.iter();
+        marked.filter_map(|(number, mark)| {
+            let account = self.registry.access.accounts.get(number)?;
+            Some(MarkedOfficer {
+                name: account.profile.name.clone(),
+                at: mark.at,
+                is_inherited: mark.is_inherited,
+            })
+        })
+    }
+
+    /// Whether the officer with exactly this name has a marked account.
+    pub fn is_marked_officer(&self, name: &str) -> bool {
+        self.marked_officers().any(|one| one.name == name)
+    }
+
+    /// Returns a warning for each marked account that could approve now.
+    pub fn marked_officer_warnings(&self) -> Vec<String> {
+        let is_officer = |name: &str| self.account(name).is_ok_and(|one| one.profile.is_officer());
+        let present = self.marked_officers().filter(|one| is_officer(&one.name));
+        present.map(|one| one.text()).collect()
+    }
+
+    /// Whether a marked officer is among the approvers `by`, whose names are joined by "and".
+    pub(crate) fn has_marked_approver(&self, by: &str) -> bool {
+        self.marked_officers().any(|MarkedOfficer { name, .. }| {
+            by.starts_with(&format!("{name} and ")) || by.ends_with(&format!(" and {name}"))
+        })
+    }
+
+    /// Marks an officer whom `act` has invited, or ends their mark, according to who can fetch the invitation.
+    pub(crate) fn pass_mark_on(&mut self, act: &Act, changes: &mut Changes) {
+        let name = match act {
+            Act::Access(AccessChange::AddAccount(profile) | AccessChange::EditAccount(profile)) => {
+                &profile.name
+            }
+            Act::Access(AccessChange::ResetAccount(name)) => name,
+            _ => return,
+        };
+        let officer = self.account(name).ok().filter(|one| one.profile.is_officer());
+        let Some((account, invitation)) = officer.and_then(|one| Some((one, one.invitation.as_ref()?)))
+        else {
+            return;
+        };
+        let all = invitation.officers.iter();
+        let holders: Vec<_> = all.filter(|one| **one != account.profile.name).collect();
+        if holders.is_empty() {
+            return;
+        }
+        let is_marked = holders
+            .iter()
+            .all(|one| *one == MACHINE || self.is_marked_officer(one));
+        let (number, at) = (Number(account.number), invitation.at);
+        let marked = &mut self.subjects.officer_resets.marked;
+        if is_marked && !marked.contains(&number) {
+            marked.put(
+                changes,
+                number,
+                Mark {
+                    at,
+                    is_inherited: true,
+                },
+            );
+        } else if !is_marked && marked.contains(&number) {
+            marked.remove(changes, &number);
+        }
     }
 
     /// Drops all announcements after a restore, because the backup may lack their cancellations.
@@ -137,6 +250,11 @@ impl Rules for OfficerResetCommand {
             }
             Self::Finish(name) => {
                 state.carry_out(&self.reset(), &[MACHINE], at, changes)?;
+                let mark = Mark {
+                    at,
+                    is_inherited: false,
+                };
+                state.subjects.officer_resets.marked.put(changes, number, mark);
                 // One approver gives an invitation without a holder, which the operators' token could fetch.
                 state.registry.access.update(name, changes, |account| {
                     if let Some(invitation) = &mut account.invitation {
@@ -183,6 +301,6 @@ pub(crate) fn golden() -> crate::tests::Golden {
                 "level 13|reset from machine|account Balu||",
             ),
         ],
-        rows: &["5f 00x7 01, 01 c8"],
+        rows: &["5f 00x7 01, 01 c8", "a6 00x7 02, 01 c8 00"],
     }
 }

@@ -157,6 +157,11 @@ impl State {
     /// Formats the approvers `by` for an exam's signed files. It adds a note if one person could have decided
     /// everything, because outsiders must be able to see that.
     pub(crate) fn signed_by(&self, exam: ExamId, by: &str) -> String {
+        let by = if self.has_marked_approver(by) {
+            &format!("{by} (with an account that goes back to a reset by one person)")
+        } else {
+            by
+        };
         if self.test(exam).is_some() {
             format!("{by}{}", exams::edition::TEST_MARK)
         } else if self.approves_alone() {

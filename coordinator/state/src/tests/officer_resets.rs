@@ -66,3 +66,29 @@ fn a_reset_ends_the_accounts_requests() {
     assert!(finishes(&mut world, due));
     assert_eq!(world.state.pending_requests(due).count(), 0);
 }
+
+#[test]
+fn a_mark_is_signed_and_passed_on_until_an_unmarked_officer_invites() {
+    let (mut world, due) = announced();
+    assert!(finishes(&mut world, due));
+    let is_noted = |world: &World, by| {
+        let signed = world.state.signed_by(protocol::exam::ExamId::of("tet"), by);
+        signed.contains("reset by one person")
+    };
+    let reset = |world: &mut World, name: &str| {
+        for by in ["Asha", "Bala"] {
+            let act = access(AccessChange::ResetAccount(name.into()), Some(by));
+            world.try_apply_at(due, act).outcome.unwrap();
+        }
+        Vec::from_iter(world.state.marked_officers().map(|one| one.name))
+    };
+    assert!(is_noted(&world, "Asha and Bala") && !is_noted(&world, "Asha and Balaji"));
+    // Only Bala can fetch this invitation.
+    assert_eq!(reset(&mut world, "Asha"), ["Asha", "Bala"]);
+    assert_eq!(reset(&mut world, "Bala"), ["Asha", "Bala"]);
+
+    let (mut world, _) = announced();
+    assert!(finishes(&mut world, due));
+    assert!(reset(&mut world, "Bala").is_empty());
+    assert!(!is_noted(&world, "Asha and Bala"));
+}

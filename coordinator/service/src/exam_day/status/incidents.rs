@@ -12,6 +12,9 @@ use state::{Command, Incident, IncidentSource, State, incidents::SEEN_PER_COMMAN
 use crate::{Caller, Handler, Service, ServiceError, machines::districts::place::node_place};
 
 const LISTED_MAX: usize = 100;
+/// How long only an officer whose account is not marked can mark the reset of an officer as seen. Afterwards anybody can,
+/// because a board may have no such officer.
+const RESET_SHOWN_MS: i64 = 30 * 24 * 3_600_000;
 
 impl Handler for ListIncidents {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
@@ -30,7 +33,7 @@ impl Handler for AcknowledgeIncidents {
         let count = new.len();
         service
             .centre
-            .read(|state| new.retain(|one| !has_caused(state, &caller, one)));
+            .read(|state| new.retain(|one| !has_caused(state, &caller, one, service.now())));
         let own = count - new.len();
         let ids: BTreeSet<u64> = new.iter().map(|one| one.id).collect();
         for part in new.chunks(SEEN_PER_COMMAND_MAX) {
@@ -54,7 +57,7 @@ impl Handler for AcknowledgeIncidents {
 
 /// Returns whether the caller may have caused an incident: they performed the act, or they fetched a key share of the
 /// paper that a node's note names. The shared operators' token can count too, because anybody may be behind it.
-fn has_caused(state: &State, caller: &Caller, incident: &Incident) -> bool {
+fn has_caused(state: &State, caller: &Caller, incident: &Incident, now: Instant) -> bool {
     match &incident.source {
         IncidentSource::Irregular(one) => {
             state
@@ -68,6 +71,10 @@ fn has_caused(state: &State, caller: &Caller, incident: &Incident) -> bool {
                 && names_paper(text, paper)
         }),
         IncidentSource::Portal(one) => one.by == caller.audit_name() || caller.is_shared_token(),
+        IncidentSource::Officer(one) => {
+            now < one.at.plus_ms(RESET_SHOWN_MS)
+                && caller.officer().is_none_or(|name| state.is_marked_officer(name))
+        }
         IncidentSource::Log(_) => false,
     }
 }
@@ -113,13 +120,8 @@ fn rows(service: &Service, incidents: impl IntoIterator<Item = Incident>) -> Vec
 fn alarm(state: &State, incident: Incident) -> Alarm {
     let id = hex_id(incident.id);
     match incident.source {
-        IncidentSource::Portal(one) => {
-            let kind = AlarmKind::Irregularity {
-                incident: id,
-                text: one.text(),
-            };
-            Alarm::new(kind, AlarmPlace::CENTRE).since(one.at)
-        }
+        IncidentSource::Portal(one) => of_centre(id, one.text(), one.at),
+        IncidentSource::Officer(one) => of_centre(id, one.text(), one.at),
         IncidentSource::Log(stored) => {
             let kind = AlarmKind::LogIncident {
                 incident: id,
@@ -145,6 +147,10 @@ fn alarm(state: &State, incident: Incident) -> Alarm {
             Alarm::new(AlarmKind::NodeIncident { incident: id, text }, place).since(at)
         }
     }
+}
+
+fn of_centre(incident: String, text: String, at: Instant) -> Alarm {
+    Alarm::new(AlarmKind::Irregularity { incident, text }, AlarmPlace::CENTRE).since(at)
 }
 
 fn log_fault(kind: state::AlarmKind) -> LogFault {

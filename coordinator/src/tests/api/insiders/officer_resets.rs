@@ -65,9 +65,26 @@ async fn the_machine_resets_an_officer_after_two_days_unless_an_officer_cancels(
     let form = json!({ "invitation": done["invitation"], "password": "four unrelated words here" });
     let activation = board.post("ops", "accounts/bala/activate", form).await.unwrap();
     assert!(activation["totp_uri"].is_string());
+    a_finished_reset_stays_until_another_officer_has_seen_it(&board).await;
     let audit = board.audit();
     for operation in ["\"announce reset from", "\"cancel reset from", "\"reset from"] {
         assert!(audit.contains(operation), "{operation}");
     }
     board.stop().await;
+}
+
+async fn a_finished_reset_stays_until_another_officer_has_seen_it(board: &Board) {
+    let words = "officer bala was reset by one person";
+    for path in ["overview", "exams/tet/closing"] {
+        let reply = board.get("asha", path).await.unwrap().to_string();
+        assert!(reply.contains(words), "{reply}");
+    }
+    let id = board.get("asha", "incidents").await.unwrap()[0]["id"].take();
+    let see = async |who| board.post(who, "incidents/seen", json!({ "ids": [id] })).await;
+    for who in ["ops", "engineer"] {
+        refused(see(who).await, "somebody else");
+    }
+    see("asha").await.unwrap();
+    let overview = board.get("asha", "overview").await.unwrap();
+    assert!(!overview.to_string().contains(words));
 }

@@ -137,6 +137,7 @@ impl Board {
             name: BOARD.into(),
             contact: exams::board::Contact::default(),
             notices: Vec::new(),
+            notices_revision: None,
             exam_servers: [].into(),
             hides_objections_url: false,
             objections_url: Some(url.into()),
@@ -161,7 +162,13 @@ impl Board {
             let hash = access_code_hash(&CODE_KEY, one.candidate, &one.code.replace('-', ""));
             (one.candidate, hash)
         });
-        codes::write(create(ExamFile::Codes)?, (exam.name, THEN.0), all_keys, hashes)?;
+        codes::write(
+            create(ExamFile::Codes)?,
+            (exam.name, THEN.0),
+            all_keys,
+            hashes,
+            &[],
+        )?;
 
         let (paper, key) = paper()?;
         let lines = exam.candidates.clone().map(lines).collect::<Result<Vec<_>>>()?;

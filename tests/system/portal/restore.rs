@@ -13,6 +13,8 @@ use tests::{
 use super::{objected, shown, stick};
 use crate::{care, staff};
 
+const SCHEDULE: &str = "tet.schedule.portal";
+
 pub(super) async fn the_portal_stays_ahead(
     cluster: &mut Cluster,
     portal: &mut Portal,
@@ -21,7 +23,7 @@ pub(super) async fn the_portal_stays_ahead(
 ) -> Result<()> {
     let (before, collected) = (shown(portal, &sample.sign_ins).await?, objections(cluster).await?);
     care::restore(cluster, backup).await?;
-    until_the_schedule_is(cluster, portal, "ahead").await?;
+    until_it_is(cluster, portal, SCHEDULE, "ahead").await?;
     ensure!(
         objections(cluster).await? == collected,
         "the objections came back otherwise"
@@ -32,9 +34,13 @@ pub(super) async fn the_portal_stays_ahead(
         "the restored centre changed the portal"
     );
 
+    // Inviting the portal again makes the centre's file of the board the newer one.
+    ctl(cluster, &format!("portal invite {}", portal.url)).await?;
+    until_it_is(cluster, portal, "board.portal", "refused").await?;
+
     // The centre's schedule is the newer one now, and lacks the result that is live.
     ctl(cluster, "portal schedule tet 1 --objections-until +9h").await?;
-    until_the_schedule_is(cluster, portal, "refused").await?;
+    until_it_is(cluster, portal, SCHEDULE, "refused").await?;
     staff::refused(
         stick::carry(cluster, portal, "restored-stick").await,
         "it would take back publication",
@@ -66,11 +72,11 @@ async fn objections(cluster: &Cluster) -> Result<Vec<String>> {
 }
 
 /// Also waits until all objections are collected.
-async fn until_the_schedule_is(cluster: &Cluster, portal: &Portal, state: &str) -> Result<()> {
-    until(&format!("the portal's schedule is {state}"), async || {
+async fn until_it_is(cluster: &Cluster, portal: &Portal, name: &str, state: &str) -> Result<()> {
+    until(&format!("the portal's {name} is {state}"), async || {
         let output = cluster.ctl_output(&["portal", "status"]).await?;
         let all: Value = serde_json::from_slice(&output.stdout)?;
-        let is_so = |file: &Value| file["file"]["name"] == "tet.schedule.portal" && file["state"] == state;
+        let is_so = |file: &Value| file["file"]["name"] == name && file["state"] == state;
         let is_settled = |row: &Value| {
             row["url"] == portal.url
                 && row["uncollected"] == json!([])

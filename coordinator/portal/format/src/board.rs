@@ -23,6 +23,10 @@ pub struct Board {
     pub contact: Contact,
     /// The board's notices, newest first.
     pub notices: Vec<Notice>,
+    /// When somebody last changed the notices or the board's details. A portal refuses a file in which it has gone
+    /// back, because that comes from a restored centre.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub notices_revision: Option<Revision>,
     /// The public URLs of the districts' own exam servers, by the district's name. A centre of 0.7.0 sends none, and a
     /// portal of 0.7.0 ignores them.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]

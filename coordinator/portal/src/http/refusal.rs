@@ -142,6 +142,7 @@ pub(super) fn to_centre(error: &CentreError) -> Reply {
         CentreError::Install(
             InstallError::File(_)
             | InstallError::Older
+            | InstallError::LacksNotices
             | InstallError::Inconsistent(_)
             | InstallError::TakesBack(_),
         ) => StatusCode::UNPROCESSABLE_ENTITY,

@@ -10,7 +10,7 @@ use std::{
     path::Path,
 };
 
-use portal_format::{FileName, signed_file::FILE_BYTES_MAX};
+use portal_format::{ExamFile, FileName, signed_file::FILE_BYTES_MAX};
 use protocol::time::Instant;
 use store::whole_file;
 
@@ -42,6 +42,10 @@ pub(crate) enum InstallError {
     Inconsistent(u32),
     #[error("it would take back publication {0}, which is live")]
     TakesBack(u32),
+    #[error(
+        "it lacks notices or details of the board that this portal shows; post those notices again, and save the board's details again"
+    )]
+    LacksNotices,
     #[error("it has more than {} GiB", FILE_BYTES_MAX >> 30)]
     TooLarge,
     #[error("the upload has {0} bytes so far; begin again at offset 0")]
@@ -106,6 +110,7 @@ impl Library {
     ) -> Result<Installed, InstallError> {
         let (installed, path) = (self.judge(staged, name, now)?, self.path(name));
         if installed == Installed::Now {
+            self.remove_lost_test(staged, name)?;
             self.data.chown_to_owner(staged)?;
             File::open(staged)?.sync_all()?;
             fs::rename(staged, &path)?;
@@ -114,6 +119,32 @@ impl Library {
         whole_file::sync_parent(&path)?;
         self.refresh()?;
         Ok(installed)
+    }
+
+    /// Empties a test's folder if the codes at `staged` do not continue the stored ones. The centre has then lost what
+    /// the folder has, and the new codes could open it to other people. The centre sends all other files next.
+    fn remove_lost_test(&self, staged: &Path, name: &FileName) -> Result<(), InstallError> {
+        let FileName::Exam(exam, ExamFile::Codes) = name else {
+            return Ok(());
+        };
+        let Opened::Codes(new) = Opened::new(File::open(staged)?, name, &self.board_key)? else {
+            return Ok(());
+        };
+        let (lineage, catalogue) = (new.lineage()?, self.catalogue());
+        let held = catalogue
+            .exams
+            .get(exam)
+            .and_then(|one| one.codes.as_ref()?.lineage().ok());
+        if lineage.is_empty() || held.is_some_and(|held| lineage.starts_with(&held)) {
+            return Ok(());
+        }
+        for other in self.versions()?.keys() {
+            if other != name && matches!(other, FileName::Exam(of, _) if of == exam) {
+                if_present(fs::remove_file(self.path(other)))?;
+                if_present(fs::remove_file(self.mark_path(other)))?;
+            }
+        }
+        Ok(whole_file::sync_parent(&self.path(name))?)
     }
 
     /// Verifies the file at `path`, and returns what installing it would do, without installing it.
@@ -134,6 +165,11 @@ impl Library {
         if age == Some(Ordering::Less) {
             return Err(InstallError::Older);
         }
+        if let Opened::Board(board, _) = &new
+            && board.notices_revision < self.catalogue().board.notices_revision
+        {
+            return Err(InstallError::LacksNotices);
+        }
         if let FileName::Exam(exam, _) = name
             && let Some(exam) = self.catalogue().exams.get(exam)
         {
@@ -149,6 +185,9 @@ impl Library {
 }
 
 fn fits(new: &Opened, exam: &Exam, now: Instant) -> Result<(), InstallError> {
+    if is_of_lost_test(new, exam) {
+        return Err(InstallError::Older);
+    }
     match new {
         Opened::Publication(new) => match exam
             .publications
@@ -172,4 +211,16 @@ fn fits(new: &Opened, exam: &Exam, now: Instant) -> Result<(), InstallError> {
         }
         Opened::Board(..) | Opened::Codes(_) | Opened::Marks(_) => Ok(()),
     }
+}
+
+/// Whether a file was made for a test that the stored codes have replaced. A USB drive may still have such files.
+fn is_of_lost_test(new: &Opened, exam: &Exam) -> bool {
+    let Some(codes) = &exam.codes else { return false };
+    let (lineage, revision) = (codes.lineage().unwrap_or_default(), new.file().revision());
+    !lineage.is_empty()
+        && match new {
+            Opened::Publication(_) => !lineage.contains(&revision),
+            Opened::Schedule(_) => revision < codes.file().revision(),
+            Opened::Board(..) | Opened::Codes(_) | Opened::Marks(_) => false,
+        }
 }

@@ -63,9 +63,10 @@ pub(super) struct Centre {
     pub(super) result_answers: BTreeMap<CandidateId, ResultAnswers>,
     secret: [u8; 32],
     pub(super) inputs: Inputs,
+    pub(super) lineage: Vec<i64>,
     roots: Vec<Hash>,
     certified: BTreeSet<CandidateId>,
-    revision: i64,
+    pub(super) revision: i64,
 }
 
 pub(super) fn code(seed: u8) -> String {
@@ -190,6 +191,7 @@ impl Centre {
                 name: "State Council".into(),
                 contact: exams::board::Contact::default(),
                 notices: Vec::new(),
+                notices_revision: None,
                 exam_servers: [].into(),
                 hides_objections_url: false,
                 objections_url: Some(URL.into()),
@@ -205,6 +207,7 @@ impl Centre {
             roots: Vec::new(),
             certified: BTreeSet::new(),
             revision: 0,
+            lineage: Vec::new(),
         }
     }
 
@@ -339,6 +342,7 @@ impl Centre {
             (exam, self.revision),
             (&self.key, &self.portal_keys(), &key),
             hashes,
+            &self.lineage,
         )
         .unwrap();
         schedule::write(

@@ -58,6 +58,23 @@ fn a_damaged_older_or_foreign_file_changes_nothing_and_the_centre_learns_why() {
 }
 
 #[test]
+fn a_new_address_from_a_restored_centre_takes_no_notice_away() {
+    let mut portal = Running::with(|_| ());
+    portal.centre.board.notices_revision = Some(5);
+    portal.send_small_files();
+    portal
+        .centre
+        .board
+        .exam_servers
+        .insert("Pune".into(), vec![URL.into()]);
+    for (revision, status) in [(None, 422), (Some(4), 422), (Some(5), 204), (Some(6), 204)] {
+        portal.centre.board.notices_revision = revision;
+        let [board, ..] = portal.centre.small_files();
+        portal.upload(&board).assert(status);
+    }
+}
+
+#[test]
 fn a_schedule_can_move_what_is_to_come_but_not_what_is_live() {
     let mut portal = Running::provisional();
     let next = portal.centre.publish(Stage::Interim, START.plus_ms(HOUR_MS));

@@ -58,6 +58,10 @@ tables! {
         board_details: Table<(), BoardDetails> = Table::new(175_u8),
         /// The addresses to which officers have let candidates be sent.
         approved_links: Table<(), BTreeSet<String>> = Table::new(218_u8),
+        /// The portals that were invited before approvals were needed, and are served without one until they are removed.
+        older_portals: Table<(), BTreeSet<String>> = Table::new(167_u8),
+        /// The board file's revision at the last change of the notices or of the board's details.
+        notices_revision: Table<(), Instant> = Table::new(186_u8),
         timings: Table<Round, Timing> = Table::new(106_u8),
         /// For each exam, when its publications' timings or the answers to objections last changed.
         schedule_revisions: Table<ExamId, Instant> = Table::new(107_u8),
@@ -153,6 +157,13 @@ impl State {
         self.portal_board()
             .revision
             .plus_ms(i64::from(self.takes_sheet_objections()))
+    }
+
+    /// Returns when somebody last changed the notices or the board's details, or `None` if that was before feature
+    /// level 13. Unlike [`Self::board_revision`], it does not rise with an address, so a portal can tell that a restored
+    /// centre lacks such a change.
+    pub fn notices_revision(&self) -> Option<Instant> {
+        self.subjects.portal.notices_revision.get(&()).copied()
     }
 
     /// Returns the details that the board has entered about itself. They are all empty at first.

@@ -233,6 +233,7 @@ pub(super) fn codes_bytes(exam: &str, code_of: impl Fn(CandidateId) -> String) -
         (exam, 20),
         (&centre(), &portal(), &board_key()),
         hashes,
+        &[],
     )
     .unwrap();
     bytes
@@ -246,6 +247,7 @@ pub(super) fn board() -> Board {
             at: Instant(9),
             text: [("ur".into(), "نتیجہ کل آئے گا".into())].into(),
         }],
+        notices_revision: None,
         exam_servers: [].into(),
         hides_objections_url: false,
         objections_url: Some("https://results.example.org".into()),

@@ -30,6 +30,7 @@ const READ_AT_ONCE: usize = 256;
 
 impl Handler for ListPortalFiles {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        service.centre.read(require_approved)?;
         let mut all = service.centre.read(wanted);
         let tests: Vec<_> = service
             .centre
@@ -46,6 +47,7 @@ impl Handler for ListPortalFiles {
 
 impl Handler for ExportPortalFile {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        service.centre.read(require_approved)?;
         let name = self
             .file
             .parse()
@@ -67,6 +69,22 @@ impl Handler for ExportPortalFile {
         });
         Ok(Download::new(BINARY, chunks))
     }
+}
+
+/// Refuses an export that may be meant for a portal that officers have not approved. A USB drive names no portal, so
+/// that is so while such a portal has no line, or is the only kind.
+fn require_approved(state: &State) -> Result<(), ServiceError> {
+    let portals = state.portal_board().portals;
+    let (served, waiting): (Vec<_>, Vec<_>) = portals.iter().partition(|one| state.may_serve(one));
+    let why = match waiting.iter().find(|one| one.is_offline || served.is_empty()) {
+        Some(one) => format!(
+            "the portal {} gets nothing until officers approve the link to it; approve that, or remove the portal",
+            one.url
+        ),
+        None if served.is_empty() => "there is no portal; invite one, and approve the link to it".into(),
+        None => return Ok(()),
+    };
+    Err(ServiceError::conflict(why))
 }
 
 /// Returns the files that portals should have, with their revisions. A publication that is not scheduled is omitted, so
@@ -168,6 +186,7 @@ pub(super) async fn make(service: &Service, name: FileName) -> Result<File, Serv
 fn write_board(service: &Service, out: impl Write) -> Result<(), ServiceError> {
     // Read the revision first. A concurrent change then raises the revision, and the file is sent again.
     let revision = service.centre.read(State::board_revision);
+    let notices_revision = service.centre.read(State::notices_revision);
     let held = service.centre.read(State::portal_board);
     let details = service.centre.read(State::board_details);
     let taker = held.portals.into_iter().find(|one| one.takes_objections);
@@ -179,6 +198,7 @@ fn write_board(service: &Service, out: impl Write) -> Result<(), ServiceError> {
         },
         contact: details.contact,
         notices: held.notices,
+        notices_revision: notices_revision.map(|at| at.0),
         zones: service.centre.read(|state| state.zone_history().to_vec()),
         exam_servers: service.centre.read(State::listed_exam_servers),
         takes_sheet_objections: true,
@@ -217,7 +237,18 @@ fn write_codes(service: &Service, name: &str, out: impl Write) -> Result<(), Ser
         &portal_keys(service)?,
         &service.cluster_key.board_key(),
     );
-    codes::write(out, (name, revision.0), keys, hashes).map_err(ServiceError::fault)
+    let lineage = service.centre.read(|state| lineage(state, exam));
+    codes::write(out, (name, revision.0), keys, hashes, &lineage).map_err(ServiceError::fault)
+}
+
+/// Returns what [`codes::Codes::lineage`] reads.
+fn lineage(state: &State, exam: ExamId) -> Vec<Revision> {
+    if state.test(exam).is_none() {
+        return Vec::new();
+    }
+    let closed = state.editions(exam).next().map(|row| row.edition.at.0);
+    let published = state.publications(exam).map(|one| results::asked_at(&one.value));
+    closed.into_iter().chain(published).collect()
 }
 
 fn write_schedule(service: &Service, name: &str, out: impl Write) -> Result<(), ServiceError> {

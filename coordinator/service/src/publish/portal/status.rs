@@ -93,8 +93,9 @@ fn row(state: &State, portal: &Portal, status: &Status, now: Instant) -> PortalR
     let all: BTreeMap<_, _> = status.files.iter().chain(&wanted).collect();
     let (mut rows, mut problems) = (Vec::new(), Vec::new());
     for (name, revision) in all {
+        let is_unknown = are_codes_unknown(state, name, &wanted);
         let state = file_state(status, name, wanted.get(name).copied());
-        problems.extend(problem(status, name, state));
+        problems.extend(problem(status, name, state).filter(|_| !is_unknown));
         rows.push(PortalFileRow {
             file: files::shown(name, *revision),
             state,
@@ -134,10 +135,17 @@ fn row(state: &State, portal: &Portal, status: &Status, now: Instant) -> PortalR
     }
 }
 
+/// Whether `name` is a file of codes that cannot be compared yet, because the closing or the schedule that it belongs to
+/// is lost. The exam's other files report that.
+fn are_codes_unknown(state: &State, name: &FileName, wanted: &BTreeMap<FileName, Revision>) -> bool {
+    matches!(name, FileName::Exam(exam, ExamFile::Codes)
+        if !wanted.contains_key(name) || state.lost_edition(ExamId::of(exam)).is_some())
+}
+
 fn problem(status: &Status, name: &FileName, state: PortalFileState) -> Option<String> {
     let ahead = match name {
         FileName::Board => {
-            "newer notices than this main server; post them again, and check the board's details".to_owned()
+            "a newer file of the board than this main server, which has its name, addresses and notices; post any notice again that only the portal shows, and save the board's details again".to_owned()
         }
         FileName::Exam(exam, ExamFile::Codes) => {
             format!(

@@ -215,9 +215,7 @@ impl Rules for PortalCommand {
                 change_board(state, at, changes, |board| board.set_portal(new));
                 state.approve_without_officers(new, changes);
             }
-            Self::RemovePortal(url) => change_board(state, at, changes, |board| {
-                board.portals.retain(|one| one.url != *url);
-            }),
+            Self::RemovePortal(url) => state.remove_portal(url, at, changes),
             Self::PostNotice(text) => change_board(state, at, changes, |board| {
                 let (at, text) = (board.revision, text.clone());
                 board.notices.insert(0, Notice { at, text });
@@ -256,6 +254,14 @@ impl Rules for PortalCommand {
                 tables.result_answers.put(changes, key, row);
                 revise_schedule(state, *exam, at, changes);
             }
+        }
+        if matches!(
+            self,
+            Self::PostNotice(_) | Self::RemoveNotice(_) | Self::SetBoard(_)
+        ) && state.level() >= 13
+        {
+            let revision = state.portal_board().revision;
+            state.subjects.portal.notices_revision.put(changes, (), revision);
         }
         state.record_portal_irregularities(state.portal_changes(&before), by, at, changes);
         Ok(Outcome::Done)

@@ -55,12 +55,49 @@ impl State {
             let urls = self.stated_urls(id.into()).into_iter();
             urls.map(move |url| link(url, Some(&row.name)))
         });
-        // Without TLS, a portal of one PC is the one behind its node, whose own address no candidate can reach.
-        let is_own = |portal: &Portal| self.is_one_pc() && portal.url.starts_with("http://");
-        let portals = self.portals().iter().filter(|one| !is_own(one));
+        let portals = self.portals().iter().filter(|one| !self.is_own_portal(one));
         nodes
             .chain(portals.map(|one| link(one.url.clone(), None)))
             .collect()
+    }
+
+    /// Without TLS, a portal of one PC is the one behind its node, whose own address no candidate can reach.
+    fn is_own_portal(&self, portal: &Portal) -> bool {
+        self.is_one_pc() && portal.url.starts_with("http://")
+    }
+
+    /// Whether a portal may get files and be asked for objections.
+    pub fn may_serve(&self, portal: &Portal) -> bool {
+        let older = self.subjects.portal.older_portals.get(&());
+        self.may_link_to(&portal.url)
+            || self.is_own_portal(portal)
+            || older.is_some_and(|all| all.contains(&portal.url))
+    }
+
+    /// Returns the portals that the centre may call with files and for objections.
+    pub fn served_online_portals(&self) -> Vec<Portal> {
+        let online = self.portals().iter().filter(|one| !one.is_offline);
+        online.filter(|one| self.may_serve(one)).cloned().collect()
+    }
+
+    /// Lets the portals of an upgraded cluster go on working. `before` is the level before the upgrade.
+    pub(crate) fn keep_older_portals(&mut self, before: u16, changes: &mut Changes) {
+        let urls: BTreeSet<_> = self.portals().iter().map(|one| one.url.clone()).collect();
+        if before < APPROVED_LEVEL && self.level() >= APPROVED_LEVEL && !urls.is_empty() {
+            self.subjects.portal.older_portals.put(changes, (), urls);
+        }
+    }
+
+    pub(super) fn remove_portal(&mut self, url: &str, at: Instant, changes: &mut Changes) {
+        super::command::change_board(self, at, changes, |board| {
+            board.portals.retain(|one| one.url != url)
+        });
+        let table = &mut self.subjects.portal.older_portals;
+        if let Some(mut urls) = table.get(&()).cloned()
+            && urls.remove(url)
+        {
+            table.put(changes, (), urls);
+        }
     }
 
     /// Returns the portals that admit cards and receipts may name.
@@ -113,7 +150,7 @@ impl State {
     /// Returns the links before `command` is applied, or `None` if they need not be compared afterwards.
     ///
     /// Deliveries are frequent, and change no address. A node that a restored centre takes back is on the portals
-    /// already, and a new revision would replace their notices with the backup's.
+    /// already.
     pub(crate) fn exam_servers_before(&self, command: &Command) -> Option<LinksBefore> {
         let is_skipped = matches!(
             command,

@@ -14,7 +14,8 @@ use protocol::{
 
 use super::{Portal, PortalCommand as C};
 use crate::{
-    SubjectCommand,
+    State, SubjectCommand,
+    model::effects::Changes,
     tests::{Golden, PAPER},
 };
 
@@ -112,6 +113,14 @@ pub(crate) fn golden() -> Golden {
     }
 }
 
+impl State {
+    /// The golden commands run at a level that does not write this row.
+    pub(crate) fn put_golden_notices_revision(&mut self) {
+        let table = &mut self.subjects.portal.notices_revision;
+        table.put(&mut Changes::default(), (), Instant(1));
+    }
+}
+
 const NOTICE: (&str, &str) = ("0b02 01 02656e 016e", "level 9|post notice|in en: n||");
 
 const EXPECTED: [(&str, &str); 14] = [
@@ -167,6 +176,7 @@ const ROWS: &[&str] = &[
     "70 135e48e7e8a6c46c54b691dc13e3ce20b8426755ed52ad5f93ebb4b66215b318 27bb492e108bf5e9, 01 016b",
     "ab27bb492e108bf5e900000001 0000004e 0000, 01 78",
     "af, 01 0142 03313030 056140622e63 01 02656e 0170",
+    "ba, 01 02",
     "da, 01 01 0175",
     "e1 00x7 00, 01 00 0175 0162 02",
     "e1 00x7 01, 01 01 0175 0162 02",

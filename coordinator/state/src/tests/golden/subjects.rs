@@ -117,6 +117,7 @@ fn subjects_write_their_golden_audit_entries_and_rows() {
         }
         if is_portal {
             state.put_golden_new_code();
+            state.put_golden_notices_revision();
         }
         let held: Vec<_> = state.rows().collect();
         for row in rows::parse(golden.rows) {

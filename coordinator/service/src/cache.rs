@@ -19,6 +19,7 @@ use ops_api::{
     prepare::exams::ExamDetail,
 };
 use papers::analysis::{Analysis, ItemReport};
+use portal_format::{FileName, signed_file::Revision};
 use protocol::{
     exam::ExamId,
     hash::Hash,
@@ -82,6 +83,8 @@ pub(crate) struct Caches {
     pub(crate) portal_problems: Mutex<BTreeMap<(String, PortalTask), Vec<String>>>,
     /// The version of each portal that runs another than the centre, by the portal's address.
     pub(crate) portal_versions: Mutex<BTreeMap<String, String>>,
+    /// The files that each portal had when it last answered, by the portal's address.
+    pub(crate) portal_files: Mutex<BTreeMap<String, BTreeMap<FileName, Revision>>>,
     pub(crate) reconciliation: Cache<SittingId, Reconciliation>,
     /// Locked during a recount from disk. A recount continues after its caller disconnects, so without this lock
     /// repeated requests would pile up in memory.

@@ -10,6 +10,7 @@ mod evidence_copier;
 mod evidence_sources;
 mod files;
 mod links;
+mod lost_publications;
 mod notices;
 mod portals;
 mod refill;

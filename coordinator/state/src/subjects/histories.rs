@@ -3,6 +3,7 @@
 use numbered::numbered;
 use protocol::{
     checkpoint::PublicKey,
+    exam::ExamId,
     history::{History, HistoryId, REPLACED_MAX},
     ids::{CoordinatorId, DistrictId, NodeId},
     time::Instant,
@@ -11,7 +12,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     model::{
-        bounds::count_within,
+        bounds::{count_within, room},
         command::{Audit::Audited, CommandSpec, Retry::Idempotent},
         effects::{Changes, Outcome},
         rejection::Rejection,
@@ -19,10 +20,14 @@ use crate::{
     rules::Rules,
     state::State,
     storage::{any_table::tables, table::Table},
+    subjects::results::VERSIONS_MAX,
 };
 
 /// The cluster's feature level from which histories are recorded.
 pub const HISTORIES_LEVEL: u16 = 12;
+
+/// The maximum number of exams with a lost publication. Portals report those, and are not trusted to stop.
+const LOST_EXAMS_MAX: usize = 1_000;
 
 /// The commands by which a coordinator records that a new history has begun, and what it learns of a lost one.
 #[numbered]
@@ -37,11 +42,15 @@ pub enum HistoryCommand {
     /// Registers a node that joined in a lost history, as a removed one, so that its exported logs can be imported. It
     /// does nothing if the id is known.
     NoteLostNode(NodeId, DistrictId, PublicKey) = 2,
+    /// Records that a portal has the publication with this number, which the centre lacks. The exam may be lost too.
+    NoteLostPublication(ExamId, u32) = 3,
 }
 
 tables! {
     pub(crate) struct Histories {
         current: Table<(), History> = Table::new(233_u8),
+        /// For each exam, the highest number of a publication that only a portal had.
+        lost_publications: Table<ExamId, u32> = Table::new(187_u8),
     }
 }
 
@@ -60,6 +69,19 @@ impl State {
     /// removed until it dials and is taken back.
     pub fn is_lost_node(&self, id: NodeId) -> bool {
         self.registry.is_lost_node(id)
+    }
+
+    /// Returns the highest number of a publication that a portal had and the centre still lacks. All numbers up to it
+    /// were signed in a lost history.
+    pub fn lost_publication(&self, exam: ExamId) -> Option<u32> {
+        let noted = self.subjects.histories.lost_publications.get(&exam);
+        noted.copied().filter(|lost| *lost >= self.next_publication(exam))
+    }
+
+    /// Whether a portal's publication with this number would be news of a loss.
+    pub fn is_unnoted_publication(&self, exam: ExamId, number: u32) -> bool {
+        (self.next_publication(exam)..=VERSIONS_MAX as u32).contains(&number)
+            && self.lost_publication(exam) < Some(number)
     }
 
     /// Returns when [`Self::history`] began, or the time 0 for an installation's first.
@@ -81,13 +103,18 @@ impl Rules for HistoryCommand {
             Self::Restore(..) => "restore main server",
             Self::Fork(..) => "go on from an older copy",
             Self::NoteLostNode(..) => "note lost exam server",
+            Self::NoteLostPublication(..) => {
+                return CommandSpec::new("note lost publication", 13, Idempotent, Audited);
+            }
         };
         CommandSpec::new(name, HISTORIES_LEVEL, Idempotent, Audited)
     }
 
     fn needs_two_officers(&self, _: &State) -> bool {
         match self {
-            Self::Restore(..) | Self::Fork(..) | Self::NoteLostNode(..) => false,
+            Self::Restore(..) | Self::Fork(..) | Self::NoteLostNode(..) | Self::NoteLostPublication(..) => {
+                false
+            }
         }
     }
 
@@ -97,6 +124,14 @@ impl Rules for HistoryCommand {
                 count_within("replaced histories", history.replaces.len(), REPLACED_MAX)
             }
             Self::NoteLostNode(_, district, _) => state.registry.known_district(*district).map(drop),
+            Self::NoteLostPublication(exam, number) if !state.is_unnoted_publication(*exam, *number) => Err(
+                Rejection::NotPossible(format!("publication {number} is known already")),
+            ),
+            Self::NoteLostPublication(..) => room(
+                "exams with a lost publication",
+                state.subjects.histories.lost_publications.len(),
+                LOST_EXAMS_MAX,
+            ),
         }
     }
 
@@ -118,16 +153,30 @@ impl Rules for HistoryCommand {
             Self::NoteLostNode(node, district, key) => {
                 return state.registry.add_lost_node(*node, *district, *key, changes);
             }
+            Self::NoteLostPublication(exam, number) => {
+                state
+                    .subjects
+                    .histories
+                    .lost_publications
+                    .put(changes, *exam, *number);
+                return Ok(Outcome::Done);
+            }
         };
         state.subjects.histories.current.put(changes, (), history.clone());
         Ok(Outcome::Done)
     }
 
-    fn describe(&self, _: &State) -> String {
+    fn describe(&self, state: &State) -> String {
         match self {
             Self::Restore(coordinator, _) => format!("on machine {coordinator}"),
             Self::Fork(..) => "the backup has later changes than this copy".to_owned(),
             Self::NoteLostNode(node, ..) => format!("exam server {node}, which joined after the backup"),
+            Self::NoteLostPublication(exam, number) => {
+                format!(
+                    "publication {number} of exam {}, which a portal has",
+                    state.exam_name(*exam)
+                )
+            }
         }
     }
 }
@@ -156,7 +205,12 @@ pub(crate) fn golden() -> crate::tests::Golden {
                 Histories(HistoryCommand::NoteLostNode(NodeId(91), DistrictId(1), [5; 32])),
                 "level 12|note lost exam server|exam server 91, which joined after the backup||",
             ),
+            (
+                "1a 03 fde9f58b102e49bb27 09",
+                Histories(HistoryCommand::NoteLostPublication(ExamId::of("e"), 9)),
+                "level 13|note lost publication|publication 9 of exam e, which a portal has||",
+            ),
         ],
-        rows: &["e9, 01 06 04 01 0007"],
+        rows: &["bb27bb492e108bf5e9, 01 09", "e9, 01 06 04 01 0007"],
     }
 }

@@ -44,6 +44,9 @@ pub const PARTS_MAX: u32 = 1024;
 /// least grave ones stay open.
 pub const ORDER_CASES_MAX: usize = 10_000;
 
+/// The maximum number of versions of one exam's rules, and also of its publications.
+pub(crate) const VERSIONS_MAX: usize = 100;
+
 /// An exam, and a sequence number within it that starts at 1.
 type Numbered = (ExamId, Offset);
 

@@ -7,6 +7,7 @@ use ops_api::publish::portal::{GetSchedule, SchedulePublication, Scheduled, Sche
 use protocol::{exam::ExamId, time::Instant};
 use state::{State, portal::PortalCommand};
 
+use super::lost_publications;
 use crate::{
     Caller, Handler, Service, ServiceError, blocking, lookup,
     publish::objections::{Round, command},
@@ -48,6 +49,7 @@ impl Handler for SchedulePublication {
             self.number,
             service.now(),
         );
+        lost_publications::require_no_conflict(&service, exam, number)?;
         let held = service.centre.read(|state| timing(state, exam, number));
         let live_at = match (self.body.live_at.map(Instant), held) {
             (None, Some(held)) => held.live_at,

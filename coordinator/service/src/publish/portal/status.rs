@@ -7,7 +7,7 @@ use portal_format::{ExamFile, FileName, signed_file::Revision, wire::Status};
 use protocol::{exam::ExamId, time::Instant};
 use state::{State, portal::Portal};
 
-use super::files;
+use super::{files, lost_publications};
 use crate::{
     Service,
     publish::portal_client::{Client, PortalError, quoted},
@@ -81,9 +81,12 @@ pub(super) async fn ask(
         Err(_) => {}
     }
     match said {
-        Ok(said) => service
-            .centre
-            .read(|state| row(state, portal, &said, service.now())),
+        Ok(said) => {
+            lost_publications::note(service, &portal.url, &said).await;
+            service
+                .centre
+                .read(|state| row(state, portal, &said, service.now()))
+        }
         Err(why) => silent_row(portal, Some(why.to_string())),
     }
 }
@@ -93,12 +96,16 @@ fn row(state: &State, portal: &Portal, status: &Status, now: Instant) -> PortalR
     let all: BTreeMap<_, _> = status.files.iter().chain(&wanted).collect();
     let (mut rows, mut problems) = (Vec::new(), Vec::new());
     for (name, revision) in all {
-        let is_unknown = are_codes_unknown(state, name, &wanted);
-        let state = file_state(status, name, wanted.get(name).copied());
-        problems.extend(problem(status, name, state).filter(|_| !is_unknown));
+        let found = file_state(status, name, wanted.get(name).copied());
+        let held = status.files.get(name);
+        match held.and_then(|held| lost_publications::conflict(state, name, *held)) {
+            Some(why) => problems.push(format!("it has {why}")),
+            None if are_codes_unknown(state, name, &wanted) => {}
+            None => problems.extend(problem(status, name, found)),
+        }
         rows.push(PortalFileRow {
             file: files::shown(name, *revision),
-            state,
+            state: found,
         });
     }
     let error_ms = status.now.abs_diff(now.0);

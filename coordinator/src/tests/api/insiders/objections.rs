@@ -2,6 +2,7 @@
 
 mod help_desk;
 mod lists;
+mod lost_publications;
 mod own_sheets;
 mod personal_data;
 mod portal_changes;

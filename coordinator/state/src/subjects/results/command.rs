@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     Adjustment, Approved, Draft, ORDER_CASES_MAX, Order, PART_BYTES_MAX, PARTS_MAX, Publication,
+    VERSIONS_MAX,
     adjustment::{NAMED_MAX, candidates_in_words},
 };
 use crate::{
@@ -30,8 +31,6 @@ use crate::{
     subjects::case_id::CaseId,
 };
 
-/// The maximum number of versions of one exam's rules, and also of its publications.
-const VERSIONS_MAX: usize = 100;
 const ORDERS_MAX: usize = 2000;
 const JSON_BYTES_MAX: usize = 16 * 1024;
 

@@ -36,6 +36,9 @@ use crate::{
 
 const OUTDATED: &str = "the sheets, key, marks, rules or orders have changed since this publication was asked for; reject it, and ask again";
 
+/// The words by which a publication's note admits that its number was signed before.
+const REPLACES_LOST: &str = "replaces a lost publication";
+
 /// The publication that a request refers to: a pending draft, or a new one with its root hash.
 enum Asked {
     /// Another officer has already requested exactly this publication.
@@ -182,10 +185,22 @@ fn why_outdated(
     if !has(draft, &sheets, &inputs::current(service, &sheets, None)?) {
         return Ok(Some(OUTDATED.into()));
     }
-    Ok(service
-        .centre
-        .read(|state| unfinished(state, exam, draft.manifest.heading.stage))
-        .pop())
+    let heading = &draft.manifest.heading;
+    Ok(service.centre.read(|state| {
+        used_number(state, exam, &heading.note).or(unfinished(state, exam, heading.stage).pop())
+    }))
+}
+
+/// Returns why the exam's next number cannot be signed: a lost history has used it. If no copy is left, officers may use
+/// it again under a note that says so, because both approve the note and the public reads it.
+fn used_number(state: &State, exam: ExamId, note: &str) -> Option<String> {
+    let lost = state.lost_publication(exam)?;
+    let (name, next) = (state.exam_name(exam), state.next_publication(exam));
+    (state.test(exam).is_none() && !note.to_lowercase().contains(REPLACES_LOST)).then(|| {
+        format!(
+            "a portal has publication {lost} of this exam, which this main server has lost, so the number {next} is used. Take that publication back from the auditor's set: `parikshactl exam take-back {name} DIR`. Only if nobody has a copy, publish with a note that has the words “{REPLACES_LOST}”"
+        )
+    })
 }
 
 /// Previews a pending draft for the second officer. Blocks the thread.
@@ -266,6 +281,7 @@ pub(in crate::publish::results) fn blockers(
 ) -> Result<Vec<String>, ServiceError> {
     let exam = view.sheets.exam;
     let mut found = service.centre.read(|state| unfinished(state, exam, stage));
+    found.extend(service.centre.read(|state| used_number(state, exam, note)));
     found.extend(answers_refusal(service, view));
     if view.inputs.keys.iter().any(|key| key.version == inputs::UNSTORED) {
         found.push("a correction is still being applied to this test; try again in a moment".into());
@@ -398,7 +414,8 @@ fn warnings(state: &State, view: &View) -> Vec<String> {
         .filter_map(|one| one.paper.parse().ok());
     found.extend(papers.filter_map(|paper| late_corrections::since_draw_of(state, paper)));
     let closed = view.sheets.editions[0].manifest.edition.at;
-    if let Some(at) = state.restored_at().filter(|at| *at > closed) {
+    let at = state.restored_at().unwrap_or_default().max(state.history_began());
+    if at > closed {
         found.push(format!(
             "this main server was restored on {}. If a publication {} has left the board before, take that back first: two with one number discredit both",
             state.zone().long_date(at),

@@ -9,16 +9,12 @@ use tokio::{
 
 use super::super::board::{Board, PAPER};
 
-/// Answers every request with the status of an empty portal of this version.
-async fn serve(listener: TcpListener, version: &str) {
+/// Answers every request with this status of a portal.
+pub(super) async fn serve(listener: TcpListener, status: Status) {
     while let Ok((mut stream, _)) = listener.accept().await {
         let mut lines = BufReader::new(&mut stream).lines();
         while matches!(lines.next_line().await, Ok(Some(line)) if !line.is_empty()) {}
-        let body = json!(Status {
-            version: version.into(),
-            ..Status::default()
-        })
-        .to_string();
+        let body = json!(status).to_string();
         let reply = format!(
             "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: {}\r\n\r\n{body}",
             body.len()
@@ -53,9 +49,13 @@ async fn the_preview_and_the_schedule_name_a_portal_of_another_version() {
                 );
             }
         };
+        let status = Status {
+            version: version.into(),
+            ..Status::default()
+        };
         tokio::select! {
             () = officers => {}
-            () = serve(listener, version) => panic!("the portal has stopped"),
+            () = serve(listener, status) => panic!("the portal has stopped"),
         }
         board.stop().await;
     }

@@ -25,7 +25,8 @@ impl<'a> Person<'a> {
         }
     }
 
-    /// Adds the first two officers, Asha and Balu, and signs them in. From then on [`Cluster::ctl`] uses a named token.
+    /// Adds the first two officers, Asha and Balu, and signs them in. They confirm what the engineer made before, including a
+    /// named token that [`Cluster::ctl`] uses from then on.
     pub(crate) async fn officers(cluster: &'a Cluster) -> anyhow::Result<[Self; 2]> {
         let token = cluster.path("new.token");
         let add = format!(
@@ -37,6 +38,7 @@ impl<'a> Person<'a> {
             Self::add(cluster, "Asha", "officer").await?,
             Self::add(cluster, "Balu", "officer").await?,
         ];
+        both(&officers, "account confirm").await?;
         std::fs::rename(token, cluster.path(SCRIPT_TOKEN))?;
         Ok(officers)
     }

@@ -81,6 +81,7 @@ fn people_and_machines() -> Vec<Route> {
         Post "/people", access::accounts::AddAccount => accounts::add;
         Get "/people/accounts/{account}", access::accounts::ListAccounts => accounts::account;
         Post "/people/accounts/{account}", access::accounts::EditAccount => accounts::change;
+        Post "/people/confirm", access::accounts::ConfirmGrants => accounts::confirm;
         Post "/people/tokens", access::accounts::AddToken => accounts::add_token;
         Post "/people/tokens/{token}", access::accounts::RemoveToken => accounts::remove_token;
         Get "/people/audit", access::audit::ListAudit => accounts::audit;

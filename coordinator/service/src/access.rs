@@ -9,4 +9,5 @@ pub(crate) mod approvals;
 pub(crate) mod audit;
 pub(crate) mod authentication;
 pub(crate) mod gate;
+pub(crate) mod grants;
 pub(crate) mod officer_resets;

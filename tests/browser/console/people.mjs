@@ -99,12 +99,16 @@ export async function activate(device, name, invitation) {
   return Object.assign(desk, { step: codeStep() });
 }
 
-/** The engineer invites the first two officers of an empty system. From then on `ctl` uses a named token. */
+/** The engineer invites the first two officers of an empty system, who confirm what the engineer made. From then on `ctl` uses a named token. */
 export async function firstOfficers(device, activates = activate) {
   const [names, desks] = [["Controller", "Secretary"], []];
   await ctl("token", "add", "script", "--roles", "officer,engineer", "--out", path("new.token"));
   for (const name of names) await ctl("account", "add", name, "--roles", "officer");
   for (const name of names) desks.push(await activates(device, name, (await ctl("account", "invitation", name)).code));
+  for (const { page } of desks) {
+    const response = await page.request.post("/people/confirm", { multipart: { do: "confirm" }, headers: { "Pariksha-Console": "form" } });
+    assert.ok(response.ok(), await response.text());
+  }
   renameSync(path("new.token"), SCRIPT_TOKEN);
   return desks;
 }

@@ -81,6 +81,11 @@ operations! {
         token: String,
     } => Decided;
 
+    /// Confirms the accounts, tokens and links that one person made alone. In strict mode they do not work before that.
+    /// One request has at most 200 of them. Open invitations are replaced by new ones.
+    Post "/api/v1/grants/confirm", Officers,
+    ConfirmGrants {} => Decided;
+
     /// Switches strict mode on or off. In strict mode the operators' token has only the role `engineer`, and officers
     /// must sign in.
     Post "/api/v1/strict", Officers,
@@ -218,6 +223,9 @@ pub struct AccountRow {
     /// From when a machine of the main server can reset the account. Absent unless that was announced.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reset_due: Option<i64>,
+    /// Whether one person made it alone, so that it works in strict mode only once two officers have confirmed it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unconfirmed: bool,
 }
 
 /// The identity as which the centre has authenticated the caller.

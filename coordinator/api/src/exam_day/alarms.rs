@@ -162,6 +162,11 @@ pub enum AlarmKind {
         /// The number of such addresses.
         count: u64,
     },
+    /// One person made some accounts or tokens alone, so they do not work until two officers confirm them.
+    GrantsNotConfirmed {
+        /// The number of such accounts and tokens.
+        count: u64,
+    },
     /// Somebody at a coordinator's machine has announced that they will reset an officer's account. Any officer can
     /// cancel that.
     OfficerReset {
@@ -455,6 +460,7 @@ impl AlarmKind {
             | Self::ResultOutdated { .. }
             | Self::CorrectionNotScheduled { .. }
             | Self::LinksNotApproved { .. }
+            | Self::GrantsNotConfirmed { .. }
             | Self::OfficerReset { .. }
             | Self::WildcardAddress { .. }
             | Self::OpenFiles { .. }

@@ -7,9 +7,9 @@ use ops_api::{
     Decided, Operation,
     access::{
         accounts::{
-            AccountRow, AddAccount, AddToken, CancelReset, EditAccount, GetInvitation, InvitationPart,
-            ListAccounts, ListTokens, NewToken, Profile, ProfileEdit, RemoveAccount, RemoveToken,
-            ResetAccount,
+            AccountRow, AddAccount, AddToken, CancelReset, ConfirmGrants, EditAccount, GetInvitation,
+            InvitationPart, ListAccounts, ListTokens, NewToken, Profile, ProfileEdit, RemoveAccount,
+            RemoveToken, ResetAccount,
         },
         token_secret::token_hash,
     },
@@ -107,6 +107,11 @@ pub(crate) enum AccountCommand {
         /// Their name, as `account list` shows it
         name: String,
     },
+    /// Confirms the accounts, tokens and links that one person made alone; takes two officers
+    ///
+    /// In strict mode they do not work before that. `account list` and `token list` show them as unconfirmed. First remove those that
+    /// the board does not know.
+    Confirm,
     /// Removes an account, and ends its sessions; takes two officers
     ///
     /// This cannot be undone. --dry-run checks it first.
@@ -217,6 +222,7 @@ pub(crate) async fn run(
             client.call(CancelReset { account: name }).await?;
             output.show(&(), |()| "The reset is cancelled.".to_owned())
         }
+        AccountCommand::Confirm => output.show(&client.call(ConfirmGrants {}).await?, summary),
         AccountCommand::Remove { name, dry_run } => {
             let dry_run =
                 dry_run.then_some("The account would be gone for good, and its sessions would end.");
@@ -350,10 +356,13 @@ fn list(rows: &[AccountRow]) -> String {
                      active,
                      removed,
                      reset_due,
+                     unconfirmed,
                  }: &AccountRow| {
         let state = match (removed, active) {
             (true, _) => "removed",
             _ if reset_due.is_some() => "reset announced",
+            (false, true) if *unconfirmed => "unconfirmed",
+            (false, false) if *unconfirmed => "unconfirmed, not activated",
             (false, true) => "active",
             (false, false) => "not activated",
         };

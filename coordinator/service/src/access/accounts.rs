@@ -14,7 +14,7 @@ use ops_api::{
     },
 };
 use protocol::{hash::Hash, role::Role, time::Instant};
-use state::{AccessChange, Account, Act, Profile, Rejection, State};
+use state::{AccessChange, Account, Act, Profile, Rejection, State, access::Grant};
 
 use crate::{
     Caller, Handler, Remedy, Service, ServiceError, access::approvals, caller::OPS, machines::districts,
@@ -50,6 +50,7 @@ impl Handler for ListAccounts {
                 active: one.credentials.is_some() && !one.is_removed,
                 removed: one.is_removed,
                 reset_due: state.reset_due(one).map(|due| due.0),
+                unconfirmed: state.is_unconfirmed(&Grant::Account(one.number)),
             };
             state.accounts().map(row).collect()
         }))
@@ -159,6 +160,9 @@ impl Handler for ListTokens {
                     active: true,
                     removed: false,
                     reset_due: None,
+                    unconfirmed: state
+                        .token_grant(&one.profile.name)
+                        .is_some_and(|grant| state.is_unconfirmed(&grant)),
                 })
                 .collect()
         });

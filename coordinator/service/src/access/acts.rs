@@ -156,6 +156,10 @@ fn of_subject<'a>(state: &State, service: &'a Service, command: &'a SubjectComma
             Declaration::new(ActKind::Links, None)
                 .with(|request| request.warning = Some(risks::OF_LINKS.into()))
         }
+        SubjectCommand::Access(state::access::AccessCommand::Confirm(_)) => {
+            Declaration::new(ActKind::Access, None)
+                .with(|request| request.warning = Some(risks::OF_GRANTS.into()))
+        }
         SubjectCommand::Zone(ZoneCommand::Change(to)) => of_zone(service, to),
         SubjectCommand::Results(command) => of_results(state, service, command),
         SubjectCommand::Countersigned(inner) => of_countersigned(state, service, inner.command()),

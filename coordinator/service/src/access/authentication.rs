@@ -21,7 +21,7 @@ use cluster::keys::account_secrets::{self, SESSION_PREFIX};
 use link::Identity;
 use ops_api::{Parameters, Permission, Spec, access::token_secret::token_hash};
 use protocol::{hash::Hash, role::Role};
-use state::{Profile, State};
+use state::{Profile, State, access::Grant};
 
 pub use self::idle::BrowserSession;
 use crate::{
@@ -185,12 +185,16 @@ impl Service {
                 account_secrets::account_of(&self.cluster_key, state, token, self.clock.for_sign_in())
                     .filter(|account| !sign_in::lacks_authenticator(state, account))
                     .ok_or_else(ended)?;
+            require_confirmed(state, &Grant::Account(account.number), &account.profile)?;
             return Ok(Some(Caller::signed_in(account)));
         }
         Ok(if !is_token(token, &cluster.ops_token_hash) {
-            state
-                .token(&token_hash(token))
-                .map(|named| Caller::Program(named.profile.clone()))
+            let hash = token_hash(token);
+            let Some(named) = state.token(&hash) else {
+                return Ok(None);
+            };
+            require_confirmed(state, &Grant::Token(hash), &named.profile)?;
+            Some(Caller::Program(named.profile.clone()))
         } else if state.is_strict() {
             Some(Caller::Program(Profile {
                 name: OPS.into(),
@@ -210,6 +214,16 @@ impl Service {
             officers.any(|row| !row.is_removed && row.name == name && is_token(typed, &row.token_hash))
         })
     }
+}
+
+fn require_confirmed(state: &State, grant: &Grant, profile: &Profile) -> Result<(), ServiceError> {
+    if state.is_suspended(grant) {
+        return Err(ServiceError::forbidden(format!(
+            "one person alone gave {} access; ask two officers to confirm it under People",
+            profile.name
+        )));
+    }
+    Ok(())
 }
 
 fn denied(caller: &Caller, permission: Permission) -> ServiceError {

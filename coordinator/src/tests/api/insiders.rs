@@ -12,6 +12,7 @@ mod editions;
 mod endings;
 mod examiners;
 mod further_editions;
+mod grants;
 mod hall;
 mod instants;
 mod life;

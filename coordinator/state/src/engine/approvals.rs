@@ -247,6 +247,7 @@ impl State {
         self.update_shares_after(act, changes);
         self.drop_settled_resets(act, changes);
         self.pass_mark_on(act, changes);
+        self.note_granted_roles(act, approvers, changes);
         if let Act::Access(AccessChange::ResetAccount(name)) = act {
             self.drop_requests_of(name, changes);
         }

@@ -3,10 +3,15 @@
 //!
 //! A **place** is a keyed hash of a network address. The service computes it, and also verifies the secrets.
 
+mod grants;
+
+use std::collections::BTreeSet;
+
 use numbered::numbered;
 use protocol::time::Instant;
 use serde::{Deserialize, Serialize};
 
+pub use self::grants::{GRANTS_AT_ONCE_MAX, Grant};
 use crate::{
     Account,
     model::{
@@ -43,7 +48,7 @@ const OWN_PLACES_MAX: usize = 8;
 const TRIES_KEPT_MAX: usize = 128;
 const READING_BYTES_MAX: usize = 1_200;
 
-/// Records sign-in activity and reads of personal data. None of these commands changes an exam.
+/// Records sign-in activity, reads of personal data and confirmed grants. None of these commands changes an exam.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum AccessCommand {
@@ -69,6 +74,8 @@ pub enum AccessCommand {
     /// Records in the audit log that somebody exported or looked up personal data. The text describes the data, and
     /// identifies candidates only by number.
     NoteReading(String) = 5,
+    /// Confirms what one person granted alone, so that it works in strict mode. It is an act.
+    Confirm(BTreeSet<Grant>) = 6,
 }
 
 /// One attempt to enter an account's password or other secret.
@@ -116,6 +123,8 @@ tables! {
         places: Table<Number, Vec<u64>> = Table::new(94_u8),
         /// The account numbers of the first two officers who signed in with an authenticator from level 13 on.
         proven_officers: Table<(), Vec<u64>> = Table::new(96_u8),
+        /// What one person granted alone, and two officers have not confirmed.
+        lone_grants: Table<(), BTreeSet<Grant>> = Table::new(168_u8),
     }
 }
 
@@ -194,11 +203,12 @@ impl Rules for AccessCommand {
             Self::NotePassword(_) => CommandSpec::new("give password without code", 9, Idempotent, Audited),
             Self::UseCode { .. } => CommandSpec::new("give fresh code", 9, AtMostOnce, Audited),
             Self::NoteReading(_) => CommandSpec::new("read personal data", 9, Idempotent, Audited),
+            Self::Confirm(_) => CommandSpec::new("confirm access", grants::GRANTS_LEVEL, AtMostOnce, Audited),
         }
     }
 
     fn needs_two_officers(&self, _: &State) -> bool {
-        false
+        matches!(self, Self::Confirm(_))
     }
 
     fn check(&self, state: &State, at: Instant) -> Result<(), Rejection> {
@@ -211,13 +221,14 @@ impl Rules for AccessCommand {
             | Self::NotePlace { account, .. } => state.check_account_number(*account),
             Self::NotePassword(name) | Self::UseCode { name, .. } => state.account(name).map(drop),
             Self::NoteReading(what) => text("what was read", what, READING_BYTES_MAX),
+            Self::Confirm(grants) => state.check_confirmation(grants),
         }
     }
 
     fn apply(
         &self,
         state: &mut State,
-        _: &str,
+        by: &str,
         at: Instant,
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
@@ -241,16 +252,18 @@ impl Rules for AccessCommand {
             Self::UseCode { name, totp_step } => {
                 return state.registry.access.sign_in(name, Some(*totp_step), changes);
             }
+            Self::Confirm(grants) => state.confirm_grants(grants, (by, at), changes)?,
             Self::NotePassword(_) | Self::NoteReading(_) => {}
         }
         Ok(Outcome::Done)
     }
 
-    fn describe(&self, _: &State) -> String {
+    fn describe(&self, state: &State) -> String {
         match self {
             Self::BeginTry(_) | Self::ReleaseTry(_) | Self::NotePlace { .. } => String::new(),
             Self::NotePassword(name) | Self::UseCode { name, .. } => format!("account {name}"),
             Self::NoteReading(what) => what.clone(),
+            Self::Confirm(grants) => state.describe_grants(grants),
         }
     }
 }
@@ -304,6 +317,11 @@ pub(crate) fn golden() -> crate::tests::Golden {
                 "07 05 0178",
                 Access(AccessCommand::NoteReading("x".into())),
                 "level 9|read personal data|x||",
+            ),
+            (
+                "07 06 01 02 0175",
+                Access(AccessCommand::Confirm([Grant::Link("u".into())].into())),
+                "level 13|confirm access|link to u||asked by  Asha",
             ),
         ],
         rows: &["5d 00x8, 01 01 00020300 c8", "5e 00x8, 01 0103"],

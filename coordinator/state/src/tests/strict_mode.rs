@@ -1,5 +1,7 @@
 //! When strict mode turns itself on.
 
+use protocol::{hash::Hash, role::Role};
+
 use super::{
     one_pc::{access, activate, at_level, invite},
     *,
@@ -59,4 +61,28 @@ fn an_officer_who_was_reset_since_does_not_count() {
     assert!(!is_strict_after_sign_in(&mut world, "Bala"));
     activate(&mut world, "Asha");
     assert!(is_strict_after_sign_in(&mut world, "Asha"));
+}
+
+#[test]
+fn an_upgrade_doubts_only_what_was_granted_before_the_officers() {
+    let token = |name: &str, role, by| {
+        let profile = crate::Profile {
+            name: name.into(),
+            roles: [role].into(),
+            ..crate::Profile::default()
+        };
+        access(AccessChange::AddToken(profile, Hash::blake3(name.as_bytes())), by)
+    };
+    let mut world = at_level(12);
+    world.apply(token("early", Role::Auditor, None));
+    world.apply(token("metrics", Role::Metrics, None));
+    for name in ["Asha", "Bala"] {
+        world.apply(invite(name));
+    }
+    for by in ["Asha", "Bala"] {
+        world.apply(token("late", Role::Auditor, Some(by)));
+    }
+    world.apply(Command::FinishUpgrade { level: LEVEL });
+    let waiting = Vec::from_iter(world.state.unconfirmed_grants().cloned());
+    assert_eq!(waiting, [world.state.token_grant("early").unwrap()]);
 }

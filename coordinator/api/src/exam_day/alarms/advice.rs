@@ -25,6 +25,7 @@ impl Alarm {
             Kind::WildcardAddress { .. } if is_node => ": give `pariksha-node move` there".into(),
             Kind::CertificateEnds { cause: Cause::NotRenewed, .. } if is_node => ". Give it a line to the main server, or carry a file: `pariksha-node renew request` there begins that".into(),
             Kind::CertificateEnds { cause: Cause::NotRenewed, .. } => ". Check its clock and its file cluster.key. If that does not help, stop it and give `pariksha-coordinator renew`".into(),
+            Kind::GrantsNotConfirmed { .. } => ". Remove those that the board does not know, and confirm the others: `parikshactl account confirm`".into(),
             Kind::LinksNotApproved { .. } => ": `parikshactl portal links` lists the addresses".into(),
             Kind::CaBeingReplaced => ": `parikshactl ca show` says what is left to do".into(),
             Kind::CaEnds { .. } => ". Replace it: `parikshactl ca replace`".into(),

@@ -4,9 +4,9 @@ use ops_api::{
     DistrictRow,
     access::{
         accounts::{
-            AccountRow, AddAccount, AddToken, CancelReset, EditAccount, GetInvitation, InvitationPart,
-            ListAccounts, ListTokens, NewToken, Profile, ProfileEdit, RemoveAccount, RemoveToken,
-            ResetAccount,
+            AccountRow, AddAccount, AddToken, CancelReset, ConfirmGrants, EditAccount, GetInvitation,
+            InvitationPart, ListAccounts, ListTokens, NewToken, Profile, ProfileEdit, RemoveAccount,
+            RemoveToken, ResetAccount,
         },
         audit::{ExportAudit, ListAudit},
         token_secret,
@@ -31,6 +31,15 @@ struct List<'a> {
     districts: Vec<DistrictRow>,
     /// The blank profile with which the forms are initialised.
     profile: Profile,
+}
+
+impl List<'_> {
+    fn has_unconfirmed(&self) -> bool {
+        self.accounts
+            .iter()
+            .chain(&self.tokens)
+            .any(|row| row.unconfirmed)
+    }
 }
 
 #[derive(Template)]
@@ -136,6 +145,10 @@ pub(crate) async fn add(cx: Context) -> PageResult {
         })
         .await?,
     ))
+}
+
+pub(crate) async fn confirm(cx: Context) -> PageResult {
+    Ok(Reply::decided("", &cx.call(ConfirmGrants {}).await?))
 }
 
 pub(crate) async fn account(cx: Context) -> PageResult {

@@ -181,6 +181,10 @@ fn of_board(kind: &Kind) -> Option<(String, String)> {
             t("problems.reset_is_announced").with("name", account),
             t("people.machine_can_reset").with("time", due.moment()),
         ),
+        Kind::GrantsNotConfirmed { count } => (
+            t("problems.count_grants_wait").count(count.grouped()),
+            t("people.one_person_made_these"),
+        ),
         Kind::LinksNotApproved { count } => (
             t("problems.count_links_wait").count(count.grouped()),
             t("problems.nothing_names_these_addresses"),
@@ -306,6 +310,7 @@ fn board_step(kind: &Kind) -> Option<(String, Text)> {
             format!("/people/accounts/{}", account.percent_encoded()),
             t("common.details"),
         )),
+        Kind::GrantsNotConfirmed { .. } => Some(("/people".into(), t("common.details"))),
         Kind::LinksNotApproved { .. } => Some(("/portal#links".into(), t("common.details"))),
         Kind::ResultOutdated { exam, .. } => {
             Some((format!("/exams/{exam}/publications"), t("steps.publish")))

@@ -265,6 +265,9 @@ fn headline(overview: &Overview, problems: &[ProblemView<'_>], irregularities: u
         Some(first) if matches!(first.problem.alarm.kind, AlarmKind::CorrectionNotScheduled { .. }) => {
             t("today.count_problems_schedule").count(count.grouped())
         }
+        Some(first) if matches!(first.problem.alarm.kind, AlarmKind::GrantsNotConfirmed { .. }) => {
+            t("today.count_problems_grants").count(count.grouped())
+        }
         Some(first) if matches!(first.problem.alarm.kind, AlarmKind::LinksNotApproved { .. }) => {
             t("today.count_problems_links").count(count.grouped())
         }

@@ -9,6 +9,8 @@ pub(super) const OF_WRITE_OFF: &str =
 pub(super) const OF_LINKS: &str =
     "candidates will type their access codes at these addresses, so check that each belongs to the board";
 
+pub(super) const OF_GRANTS: &str = "one person made these alone and may use them, so check who has each token, and that each person signs in with a password of their own";
+
 pub(super) const OF_NEW_EXAMINER: &str =
     "whoever runs a test can read its paper and its marks, and print its people's slips";
 

@@ -14,7 +14,7 @@ use super::{
 };
 use crate::{
     Service,
-    access::officer_resets,
+    access::{grants, officer_resets},
     machines::{
         districts::place::node_place,
         tls::{self, web},
@@ -39,6 +39,7 @@ pub const RECOMMENDED_COORDINATORS: usize = 3;
 pub(super) fn of_centre(service: &Service, answered: &[CoordinatorId]) -> Vec<Alarm> {
     let mut alarms = service.centre.read(incidents::alarms);
     alarms.extend(service.centre.read(officer_resets::alarms));
+    alarms.extend(service.centre.read(grants::alarm));
     alarms.extend(service.centre.read(near_limits));
     alarms.extend(service.centre.read(lost_sittings));
     alarms.extend(service.centre.read(lost_closings));

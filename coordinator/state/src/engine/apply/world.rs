@@ -58,6 +58,8 @@ impl State {
                 self.begin_tracking_deliveries(changes);
                 self.adopt_sole_officers_banks(before, changes);
                 self.doubt_shown_tests(before, changes);
+                self.keep_older_portals(before, changes);
+                self.doubt_older_grants(before, changes);
                 Ok(Outcome::Done)
             }
             Command::MoveNode { node, .. } | Command::MoveSharingPrivate { node, .. } => {

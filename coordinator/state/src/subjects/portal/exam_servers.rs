@@ -9,6 +9,7 @@ use super::{Portal, command::APPROVED_LEVEL};
 use crate::{
     model::{command::Command, effects::Changes},
     state::State,
+    subjects::access::Grant,
     tables::registry::public_url,
 };
 
@@ -40,8 +41,13 @@ pub(crate) struct LinksBefore {
 impl State {
     /// Whether candidates may be given a link to `url`.
     pub fn may_link_to(&self, url: &str) -> bool {
+        self.level() < APPROVED_LEVEL
+            || (self.has_approved_link(url) && !self.is_suspended(&Grant::Link(url.into())))
+    }
+
+    pub(crate) fn has_approved_link(&self, url: &str) -> bool {
         let approved = self.subjects.portal.approved_links.get(&());
-        self.level() < APPROVED_LEVEL || approved.is_some_and(|all| all.contains(url))
+        approved.is_some_and(|all| all.contains(url))
     }
 
     /// Returns every address that is linked, or would be once it is approved.
@@ -196,6 +202,12 @@ impl State {
     }
 
     pub(super) fn approve_links(&mut self, urls: &BTreeSet<String>, changes: &mut Changes) {
+        let grants = urls.iter().cloned().map(Grant::Link);
+        if self.has_officers() {
+            self.remove_lone_grants(grants, changes);
+        } else {
+            self.add_lone_grants(grants, changes);
+        }
         let table = &mut self.subjects.portal.approved_links;
         let all = table
             .get(&())

@@ -139,6 +139,9 @@ fn apply_where_possible(state: &mut State, command: SubjectCommand) -> String {
             must_apply(&mut upgraded, Command::FinishUpgrade { level: 13 });
             apply(&mut upgraded, command)
         }
+        SubjectCommand::Access(crate::access::AccessCommand::Confirm(_)) => {
+            apply(&mut with_lone_link(), command)
+        }
         _ => apply(state, command),
     }
 }
@@ -177,6 +180,17 @@ fn with_two_officers() -> State {
     must_apply(&mut state, Command::FinishUpgrade { level: 12 });
     for (name, seed) in [("Asha", 1), ("Balu", 2)] {
         must_apply(&mut state, decide(samples::officer(name, seed), None));
+    }
+    state
+}
+
+fn with_lone_link() -> State {
+    let mut state = being_founded();
+    must_apply(&mut state, Command::FinishUpgrade { level: 13 });
+    let approval = SubjectCommand::Portal(crate::portal::PortalCommand::ApproveLinks(["u".into()].into()));
+    must_apply(&mut state, decide(Act::Subject(approval), None));
+    for name in ["Asha", "Balu"] {
+        must_apply(&mut state, crate::tests::one_pc::invite(name));
     }
     state
 }

@@ -125,7 +125,7 @@ async fn fill(system: &mut System, teachers: usize, say: &dyn Fn(&str)) -> anyho
         say("making the sample's accounts");
         staff::add(system).await?;
     }
-    Ok(())
+    staff::confirm(&system.plan).await
 }
 
 /// Registers more sample candidates, if needed so that at least `teachers` of them have yet to sit.

@@ -1,7 +1,11 @@
 //! The sample's accounts: an engineer, an office in each district, and two officers.
 
 use super::rows;
-use crate::demo::{officers, plan::DISTRICTS, system::System};
+use crate::demo::{
+    officers,
+    plan::{DISTRICTS, Plan},
+    system::System,
+};
 
 /// Creates the sample's accounts. The officers are activated last, because from then on every change needs the approval
 /// of two officers.
@@ -44,6 +48,15 @@ pub(super) async fn add(system: &mut System) -> anyhow::Result<()> {
             )
             .await?;
         }
+    }
+    Ok(())
+}
+
+/// Has the officers confirm the accounts that were made before theirs, unless an earlier start has done so.
+pub(super) async fn confirm(plan: &Plan) -> anyhow::Result<()> {
+    let accounts = officers::ask(plan, officers::NAMES[0], &["account", "list"]).await?;
+    if rows(&accounts).iter().any(|row| row["unconfirmed"] == true) {
+        officers::both(plan, &["account", "confirm"]).await?;
     }
     Ok(())
 }

@@ -561,3 +561,11 @@ test("a device that gets the receipt alone keeps what it has, and sends none of 
   const second = await page(disk, district);
   assert.deepEqual([second.isSubmitted, second.rows.length, second.record.key], [true, 0, "k"]);
 });
+
+test("after several moves, the last answer does not date what an earlier device left unsent", async () => {
+  const since = async (number) => {
+    const district = Object.assign(new District(), { epoch: { number, device: 12 }, more: { last_answer: 500 } });
+    return (await page(new Disk(), district, { isMove: true })).record.unheardSince;
+  };
+  assert.deepEqual([await since(2), await since(3)], [500, 1]);
+});

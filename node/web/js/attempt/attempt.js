@@ -183,7 +183,8 @@ export class Attempt extends EventTarget {
     if (isReopened) record.submitted = null;
     if (isAnew) Object.assign(record, { submission: null, sealedAt: null });
     if (!before) Object.assign(record, whereLeft(told.responses));
-    if (isMove || (!before && epoch.number > 1)) record.unheardSince ??= told.last_answer ?? told.started;
+    // The last answer dates what one earlier stay may have left unsent. With more stays, it may be of another one.
+    if (isMove || (!before && epoch.number > 1)) record.unheardSince ??= (epoch.number <= 2 && told.last_answer) || told.started;
     this.isElsewhere = false;
     this.problem = null;
     this.#setDeadline(told.deadline);

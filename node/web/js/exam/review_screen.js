@@ -57,8 +57,6 @@ class ReviewScreen {
     }).join(", ");
     this.missing = missing && say("reviewMissing", { places: missing });
     const { unheardSince } = attempt.record;
-    // Known gap: after one PC has moved to another address and back, this time can be too late for answers that were
-    // left unsent at the other address.
     this.takenOver = unheardSince ? say("reviewTakenOver", { time: hourOf(unheardSince) }) : "";
     this.elements = [
       h("h1", {}, say("reviewTitle")), this.trouble, this.status,

@@ -22,6 +22,7 @@ import { openAttempt } from "./open_attempt.js";
 import { signOut } from "./sign_out.js";
 import { showSittings } from "./sittings_screen.js";
 import { afterLeaving } from "./standing.js";
+import { isLongOver, leaveUnlisted } from "./stored_visit.js";
 
 /** @import {Sealed, Session, Sitting} from "./rules.js" */
 
@@ -110,9 +111,13 @@ export class Visit {
   }
 
   /** Goes on where the candidate was, if nobody else can sit here by now. */
-  enter() {
+  async enter() {
     const { candidate, confirmed } = this.session;
-    return confirmed && isStillHere(candidate.id) ? this.#isThem() : this.ask();
+    // A reload goes on whatever the device's clock says, because that may be wrong.
+    if (confirmed && isStillHere(candidate.id)) return this.#isThem();
+    if (await isLongOver(this, Date.now())) return this.signedOut();
+    if (!confirmed) await leaveUnlisted(this);
+    return this.ask();
   }
 
   /** Asks whether it is this candidate, before anything more is shown. */

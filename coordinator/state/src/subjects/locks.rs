@@ -115,6 +115,13 @@ impl Rules for LockCommand {
     }
 }
 
+/// Stores the row that only level 13 writes, because the golden command runs at the level of its release.
+#[cfg(test)]
+pub(crate) fn prepare_golden(state: &mut State) {
+    let taken_off = &mut state.subjects.locks.taken_off;
+    taken_off.put(&mut Changes::default(), ExamId::of("g"), Instant(120));
+}
+
 #[cfg(test)]
 pub(crate) fn golden() -> crate::tests::Golden {
     crate::tests::Golden {
@@ -123,6 +130,6 @@ pub(crate) fn golden() -> crate::tests::Golden {
             crate::SubjectCommand::Locks(LockCommand::Require(ExamId::of("g"), true)),
             "level 9|require locked computers|exam g: locked computers only||",
         )],
-        rows: &["8c805a31dee1a2a0d3, 01 97 01"],
+        rows: &["8b805a31dee1a2a0d3, 01 f0", "8c805a31dee1a2a0d3, 01 97 01"],
     }
 }

@@ -82,6 +82,9 @@ fn subjects_write_their_golden_audit_entries_and_rows() {
             state = with_an_exam();
             must_apply(&mut state, Command::FinishUpgrade { level: 11 });
         }
+        if matches!(golden.commands[0].1, SubjectCommand::Locks(_)) {
+            crate::locks::prepare_golden(&mut state);
+        }
         if matches!(golden.commands[0].1, SubjectCommand::Shifts(_)) {
             crate::shifts::prepare_golden(&mut state);
         }

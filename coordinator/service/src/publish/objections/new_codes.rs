@@ -39,18 +39,30 @@ pub(super) fn since_last_publication(service: &Service, exam: ExamId) -> Vec<Str
         .collect()
 }
 
-/// Returns one warning for each objection that somebody other than its candidate may have withdrawn or changed.
+/// Returns one warning for each objection that somebody other than its candidate may have written, changed or withdrawn.
 ///
-/// Known gap: on an offline portal, somebody with a new access code can rewrite an objection before it is first
-/// collected. The centre then has no earlier version, and does not warn.
+/// The centre sees only the versions that it collects, and a portal without a line is collected rarely. So an objection
+/// that is later than a new code is doubtful even if no earlier version is known.
 pub(super) fn doubtful_changes(round: &Round) -> impl Iterator<Item = String> {
     round.objections_from(Bound::Unbounded).filter_map(|(id, one)| {
-        let makers: BTreeSet<_> = round.service.centre.read(|state| state.new_codes(round.exam, id..=id).map(|(_, code)| code.by.clone()).collect());
-        let is_doubtful = !makers.is_empty() && (one.is_withdrawn || !round.earlier_versions(id, &one).is_empty());
-        is_doubtful.then(|| {
-            let (slip, makers) = (one.slip(&round.name, id), Vec::from_iter(makers).join(" and "));
-            let what = if one.is_withdrawn { "withdrawn" } else { "changed" };
-            format!("objection {slip} of candidate {id} was {what}, and {makers} made their access code; ask the candidate whether they did it")
-        })
+        let codes: Vec<_> = round.service.centre.read(|state| {
+            let all = state.new_codes(round.exam, id..=id);
+            all.map(|(_, code)| code.clone()).collect()
+        });
+        let first = codes.first()?;
+        let what = if one.is_withdrawn {
+            "withdrawn"
+        } else if !round.earlier_versions(id, &one).is_empty() {
+            "changed"
+        } else if first.at <= one.at {
+            "sent or rewritten with a new access code"
+        } else {
+            return None;
+        };
+        let makers: BTreeSet<_> = codes.iter().map(|code| code.by.as_str()).collect();
+        let (slip, makers) = (one.slip(&round.name, id), Vec::from_iter(makers).join(" and "));
+        Some(format!(
+            "objection {slip} of candidate {id} was {what}, and {makers} made their access code; ask the candidate whether they did it"
+        ))
     })
 }

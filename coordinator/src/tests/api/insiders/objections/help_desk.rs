@@ -65,7 +65,30 @@ async fn a_callers_objections_have_their_own_numbers_and_such_a_number_answers_n
         .await
         .unwrap();
     assert_eq!(found["total"], 1, "{found}");
+    an_objection_under_a_new_code_is_named_at_its_first_collection(&board).await;
     board.stop().await;
+}
+
+async fn an_objection_under_a_new_code_is_named_at_its_first_collection(board: &Board) {
+    let entries = json!({ "entries": [{ "number": 2, "access_code": "RQPN-MLKJ-HGFE-DCBA", "patch": { "name": "Teacher 2", "preferences": [1] } }] });
+    board.create_exam("next", "Next").await;
+    board
+        .post("asha", "exams/next/registrations", entries)
+        .await
+        .unwrap();
+    let rewritten = Objection {
+        at: Instant(Board::now() + HOUR / 2),
+        ..objection(2, "mr")
+    };
+    board
+        .import(vec![board.sealed(2, &[objection(1, "mr"), rewritten])])
+        .await;
+    let mut warnings = board.warnings().await;
+    warnings.retain(|one| one.contains("ask the candidate"));
+    assert!(
+        matches!(&warnings[..], [only] if only.contains("candidate 2 was sent or rewritten")),
+        "{warnings:?}"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -38,7 +38,7 @@ mod lost;
 mod many_tests;
 mod marks;
 mod officer_resets;
-mod one_pc;
+pub(crate) mod one_pc;
 mod paging;
 mod publications;
 mod reconciliation;

@@ -39,7 +39,7 @@ pub(super) fn access(change: AccessChange, by: Option<&str>) -> Command {
     }
 }
 
-pub(super) fn invite(name: &str) -> Command {
+pub(crate) fn invite(name: &str) -> Command {
     access(AccessChange::AddAccount(officer(name)), None)
 }
 

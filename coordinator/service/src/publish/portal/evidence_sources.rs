@@ -113,18 +113,15 @@ async fn live_members(service: &Service) -> Vec<Member> {
     join_all(asked).await.into_iter().flatten().collect()
 }
 
-/// Returns clients for all online portals that respond. Any of them may have a file, because a different portal may
+/// Returns clients for all approved portals that respond. Any of them may have a file, because a different portal may
 /// have accepted the objections earlier.
 async fn live_portals(service: &Service) -> Vec<Client> {
     let asked = service
         .centre
-        .read(State::portal_board)
-        .portals
+        .read(State::served_online_portals)
         .into_iter()
         .map(|portal| async move {
-            let client = Client::new(&service.cluster_key, &portal)
-                .ok()
-                .filter(|_| !portal.is_offline)?;
+            let client = Client::new(&service.cluster_key, &portal).ok()?;
             client.status().await.ok().map(|_| client)
         });
     join_all(asked).await.into_iter().flatten().collect()

@@ -109,6 +109,10 @@ async fn ask(service: &Service, portal: &Portal) -> PortalRow {
         Client::new(&service.cluster_key, portal).as_ref(),
     )
     .await;
+    if !service.centre.read(|state| state.may_serve(portal)) {
+        row.problems
+            .push("it gets nothing until officers approve the link to it".into());
+    }
     if row.problems.is_empty() && !row.is_current {
         row.problems = alarms::of_leader(service, &portal.url);
     }

@@ -1,6 +1,6 @@
-//! The task that watches each portal. On the leader it also uploads missing files and collects objections. It keeps no
-//! essential state: the portal reports its files, and the replicated state records how far its objections are
-//! collected.
+//! The task that watches each portal. On the leader it also uploads missing files and collects objections, once the
+//! portal is approved. It keeps no essential state: the portal reports its files, and the replicated state records how
+//! far its objections are collected.
 
 use std::{collections::HashMap, time::Duration};
 
@@ -63,33 +63,28 @@ impl PortalSync {
     }
 
     /// Runs separate loops for each portal, so that a slow one delays no other. All loops restart when the list of
-    /// portals or this coordinator's leadership changes.
+    /// portals, their approval or this coordinator's leadership changes.
     async fn supervise(&self) {
         let service = &self.service;
         let duties = || {
-            let mut portals = service.centre.read(State::portal_board).portals;
-            portals.retain(|one| !one.is_offline);
-            (portals, service.centre.is_leader())
+            let (mut watched, mut served) = service
+                .centre
+                .read(|state| (state.portal_board().portals, state.served_online_portals()));
+            watched.retain(|one| !one.is_offline);
+            if !service.centre.is_leader() {
+                served.clear();
+            }
+            (watched, served)
         };
         loop {
             alarms::forget(service);
             let begun = duties();
-            let watches = begun.0.iter().map(|one| watch(service, one).boxed());
-            let syncs = begun
-                .0
-                .iter()
-                .filter(|_| begun.1)
-                .map(|one| keep_current(service, one).boxed());
-            let refills = begun
-                .0
-                .iter()
-                .filter(|one| begun.1 && one.takes_objections)
-                .map(|one| refill::run(service, one).boxed());
-            let tests = begun
-                .0
-                .iter()
-                .filter(|_| begun.1)
-                .map(|one| test_sync::run(service, one).boxed());
+            let (watched, served) = &begun;
+            let watches = watched.iter().map(|one| watch(service, one).boxed());
+            let syncs = served.iter().map(|one| keep_current(service, one).boxed());
+            let takers = served.iter().filter(|one| one.takes_objections);
+            let refills = takers.map(|one| refill::run(service, one).boxed());
+            let tests = served.iter().map(|one| test_sync::run(service, one).boxed());
             let mut loops: FuturesUnordered<_> = watches.chain(syncs).chain(refills).chain(tests).collect();
             while duties() == begun {
                 tokio::select! {

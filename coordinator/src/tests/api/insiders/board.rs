@@ -250,6 +250,14 @@ impl Board {
         }
     }
 
+    /// Has both officers approve a portal, so that it gets its files.
+    pub(super) async fn approve_link(&self, url: &str) {
+        for officer in ["asha", "bala"] {
+            let body = json!({ "urls": [url] });
+            self.post(officer, "portal-links/approve", body).await.unwrap();
+        }
+    }
+
     pub(super) async fn release(&self, paper: &str) {
         self.send("asha", &format!("papers/{paper}/release"), "")
             .await

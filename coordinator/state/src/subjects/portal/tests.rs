@@ -399,3 +399,32 @@ fn a_disputed_answer_waits_for_the_upgrade_which_the_portals_learn_by_a_new_revi
     world.apply(Command::FinishUpgrade { level: 10 });
     assert!(world.state.takes_sheet_objections() && world.state.board_revision() > before);
 }
+
+#[test]
+fn only_a_portal_from_before_the_upgrade_is_served_without_approval() {
+    let mut world = World::ready();
+    world.apply(Command::FinishUpgrade { level: 12 });
+    for name in ["Asha", "Bala"] {
+        world.apply(crate::tests::one_pc::invite(name));
+    }
+    let approval = crate::Act::Subject(crate::SubjectCommand::Portal(C::ApproveLinks(
+        ["new".into()].into(),
+    )));
+    let approve = |officer: &str| Command::Decide {
+        act: approval.clone(),
+        officer: Some(officer.into()),
+    };
+    for (step, served) in [
+        (portal("old", true), &["old"][..]),
+        (Command::FinishUpgrade { level: 13 }, &["old"]),
+        (portal("new", false), &["old"]),
+        (command(C::RemovePortal("old".into())), &[]),
+        (portal("old", false), &[]),
+        (approve("Asha"), &[]),
+        (approve("Bala"), &["new"]),
+    ] {
+        world.apply(step);
+        let portals = world.state.served_online_portals();
+        assert_eq!(Vec::from_iter(portals.iter().map(|one| one.url.as_str())), served);
+    }
+}

@@ -150,6 +150,7 @@ async fn nobody_publishes_a_copy_of_a_copy_of_a_shared_bank() {
     let board = Board::with_examiners().await;
     let offline = json!({ "url": "https://results.example.org", "is_offline": true });
     board.post("ops", "portals", offline).await.unwrap();
+    board.approve_link("https://results.example.org").await;
     let shared = &super::banks::share(&board, QUIZ, None).await;
     let pre = board.hold_with(ESHA, Board::test_body("Pre", shared)).await;
     let mut body = Board::test_body("Post", shared);

@@ -44,6 +44,7 @@ impl World {
         board.enrol(&PEOPLE).await;
         let offline = json!({ "url": "https://results.example.org", "is_offline": true });
         let invited = board.post("engineer", "portals", offline).await.unwrap();
+        board.approve_link("https://results.example.org").await;
         let (invitation, folder) = (
             invited["invitation"].as_str().unwrap().parse().unwrap(),
             board.cluster.path("portal"),

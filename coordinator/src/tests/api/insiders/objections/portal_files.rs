@@ -33,6 +33,7 @@ impl<'a> Stick<'a> {
             .post("engineer", "portals", json!({ "url": URL, "is_offline": true }))
             .await
             .unwrap();
+        board.approve_link(URL).await;
         Self {
             board,
             invitation: invited["invitation"].as_str().unwrap().parse().unwrap(),
@@ -218,7 +219,7 @@ async fn only_what_is_scheduled_leaves_the_centre_with_its_times_answers_and_not
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_engineers_portal_is_linked_only_once_two_officers_have_approved_it() {
+async fn an_engineers_portal_is_linked_and_served_only_once_two_officers_have_approved_it() {
     let board = Board::with_paper(PAPER).await;
     let (stick, other) = (Stick::new(&board).await, "https://other.example.org");
     let invited = json!({ "url": other, "is_offline": true, "takes_objections": true });
@@ -240,19 +241,28 @@ async fn an_engineers_portal_is_linked_only_once_two_officers_have_approved_it()
             .iter()
             .map(|one| &one["alarm"]);
         let alarm = alarms.find(|one| one["kind"] == "links-not-approved");
-        json!([cards.unwrap()["contact"]["portal_url"], alarm.unwrap()["count"]])
+        json!([
+            cards.unwrap()["contact"]["portal_url"],
+            alarm.map(|one| &one["count"])
+        ])
     };
     refused(approve("asha", "https://typo.example.org").await, "no link to");
     for alone in ["engineer", "ops"] {
         assert!(approve(alone, other).await.is_err(), "{alone}");
     }
     for officer in ["asha", "bala"] {
-        assert!(held().await.hides_objections_url);
-        assert_eq!(named().await, json!(["", 2]));
+        for path in ["portal-files", "portal-files/board.portal"] {
+            refused(
+                board.get("asha", path).await,
+                "gets nothing until officers approve",
+            );
+        }
+        assert!(board.read(state::State::hides_objections_url));
+        assert_eq!(named().await, json!([URL, 1]));
         approve(officer, other).await.unwrap();
     }
     assert!(!held().await.hides_objections_url);
-    assert_eq!(named().await, json!([other, 1]));
+    assert_eq!(named().await, json!([other, null]));
     board.stop().await;
 }
 

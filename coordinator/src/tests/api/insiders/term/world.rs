@@ -76,6 +76,7 @@ impl World {
         }
         let offline = json!({ "url": "https://results.example.org", "is_offline": true });
         let invited = board.post("ops", "portals", offline).await.unwrap();
+        board.approve_link("https://results.example.org").await;
         let invitation = invited["invitation"].as_str().unwrap().parse().unwrap();
         let folder = board.cluster.path("portal");
         std::fs::create_dir(&folder).unwrap();

@@ -48,6 +48,7 @@ impl Site {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let url = format!("http://{}", listener.local_addr().unwrap());
         let invited = board.post("ops", "portals", json!({ "url": url })).await.unwrap();
+        board.approve_link(&url).await;
         let invitation: Invitation = invited["invitation"].as_str().unwrap().parse().unwrap();
         let (folder, tasks) = (TempDir::new().unwrap(), Tasks::new(CancellationToken::new()));
         let address = portal::embedded::listen(folder.path(), invitation.clone(), &tasks).unwrap();

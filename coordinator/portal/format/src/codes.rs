@@ -17,6 +17,7 @@ use crate::{
 };
 
 const TABLE: &str = "codes";
+const LINEAGE: &str = "lineage";
 
 #[derive(Debug)]
 pub struct Codes {
@@ -24,12 +25,14 @@ pub struct Codes {
     table: Table,
 }
 
-/// Writes the whole codes file. `hashes` yields the hash of each candidate's access code.
+/// Writes the whole codes file. `hashes` yields the hash of each candidate's access code. Only a test has
+/// a [`lineage`](Codes::lineage).
 pub fn write(
     out: impl Write,
     (exam, revision): (&str, Revision),
     (centre, portal, board): (&CentreKey, &PortalKeys, &BoardKey),
     hashes: impl Iterator<Item = (CandidateId, Hash)>,
+    lineage: &[Revision],
 ) -> Result<(), Error> {
     let mut writer = Writer::new(out);
     let row = |(id, hash): (CandidateId, Hash)| {
@@ -39,6 +42,9 @@ pub fn write(
         ))
     };
     table::write(&mut writer, TABLE, hashes.map(row))?;
+    if !lineage.is_empty() {
+        writer.json(LINEAGE, &lineage)?;
+    }
     writer.finish(FileName::Exam(exam.into(), ExamFile::Codes), revision, board)
 }
 
@@ -51,6 +57,16 @@ impl Codes {
 
     pub fn file(&self) -> &SignedFile {
         &self.file
+    }
+
+    /// Reads the time of a test's first closing, followed by the revisions of its publications. The list only grows,
+    /// unless a restored centre has closed or published again under the same name. It is empty for a board's exam, and
+    /// in files from before version 0.9.0.
+    pub fn lineage(&self) -> Result<Vec<Revision>, Error> {
+        match self.file.section(LINEAGE) {
+            Ok(_) => self.file.json(LINEAGE),
+            Err(_) => Ok(Vec::new()),
+        }
     }
 
     /// Reads the numbers of the exam's candidates.

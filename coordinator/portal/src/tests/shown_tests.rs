@@ -93,6 +93,36 @@ fn the_answers_of_a_test_are_only_for_its_candidates() {
 }
 
 #[test]
+fn a_test_under_the_name_of_a_lost_one_shows_nothing_of_that() {
+    let mut portal = Running::with(|_| ());
+    portal.centre.lineage = vec![1];
+    let mut restored = portal.centre.clone();
+    let (name, bytes) = portal.centre.publish(Stage::Interim, START);
+    let lost = (name.replace(".portal", ".test.portal"), bytes);
+    // The publication's own revision is in the lineage of the codes that come with it.
+    portal.upload(&lost).assert(204);
+    let folder = TestShelf::new(&DataDirectory(portal.data()), &restored.invitation().board_key);
+    let published = folder.library("tet").unwrap().catalogue().sound[&name.parse().unwrap()];
+    portal.centre.lineage.push(published);
+    let mut files = portal.centre.test_files(Vec::new(), &head(true, None));
+    files.insert(1, lost.clone());
+    for file in &files {
+        portal.upload(file).assert(204);
+    }
+    show(&mut portal, "tet", Vec::new(), &head(true, None));
+    portal.as_candidate(ASHA, "GET /me/tet/sheet", b"").assert(200);
+
+    (restored.lineage, restored.revision) = (vec![2], portal.centre.revision);
+    portal.centre = restored;
+    show(&mut portal, "tet", Vec::new(), &head(true, Some(START)));
+    portal.upload(&lost).says(422, "older");
+    assert!(portal.exam(ASHA).is_marks_only);
+    for path in ["GET /me/tet/sheet", "GET /exams/tet/1/keys/1v1"] {
+        portal.as_candidate(ASHA, path, b"").assert(404);
+    }
+}
+
+#[test]
 fn no_reply_has_a_hidden_rank_or_how_the_others_did() {
     let mut portal = Running::with(|_| ());
     let publication = portal.centre.publish(Stage::Interim, START);

@@ -5,16 +5,20 @@ use std::sync::PoisonError;
 
 use portal_format::{ExamFile, FileName, signed_file::Revision, wire::Status};
 use protocol::exam::ExamId;
-use state::{Command, State, SubjectCommand, histories::HistoryCommand};
+use state::{Command, State, SubjectCommand, histories::HistoryCommand, portal::Portal};
 
 use crate::{Service, ServiceError, publish::results};
 
-/// Remembers a portal's files, and records those of its publications that the centre lacks.
-pub(super) async fn note(service: &Service, url: &str, status: &Status) {
-    let all = &service.caches.portal_files;
+/// Remembers a portal's files, and records those of its publications that the centre lacks. One person can invite
+/// any server, so the word of a portal that is not approved counts only until it is removed.
+pub(super) async fn note(service: &Service, portal: &Portal, status: &Status) {
+    let (all, url) = (&service.caches.portal_files, &portal.url);
     all.lock()
         .unwrap_or_else(PoisonError::into_inner)
-        .insert(url.to_owned(), status.files.clone());
+        .insert(url.clone(), status.files.clone());
+    if !service.centre.read(|state| state.may_serve(portal)) {
+        return;
+    }
     // Each exam's highest number comes first, and covers its others.
     for name in status.files.keys().rev() {
         let FileName::Exam(exam, ExamFile::Publication(number)) = name else {

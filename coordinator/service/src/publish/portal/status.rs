@@ -82,7 +82,7 @@ pub(super) async fn ask(
     }
     match said {
         Ok(said) => {
-            lost_publications::note(service, &portal.url, &said).await;
+            lost_publications::note(service, portal, &said).await;
             service
                 .centre
                 .read(|state| row(state, portal, &said, service.now()))

@@ -4,3 +4,4 @@ mod files;
 pub(super) mod portal_file;
 pub(super) mod publish;
 mod take_back;
+mod used_number;

@@ -16,6 +16,7 @@ use results::{
 };
 use state::{Act, State, SubjectCommand, bounds::REASON_BYTES_MAX, results::ResultCommand};
 
+use super::used_number;
 use crate::{
     APPLIED_WITHIN, Caller, Handler, Service, ServiceError,
     access::approvals,
@@ -24,7 +25,7 @@ use crate::{
     publish::{
         objections,
         results::{
-            difference,
+            chosen_answers, difference,
             handler::{act, on_exam},
             inputs,
             sheets::Sheets,
@@ -35,9 +36,6 @@ use crate::{
 };
 
 const OUTDATED: &str = "the sheets, key, marks, rules or orders have changed since this publication was asked for; reject it, and ask again";
-
-/// The words by which a publication's note admits that its number was signed before.
-const REPLACES_LOST: &str = "replaces a lost publication";
 
 /// The publication that a request refers to: a pending draft, or a new one with its root hash.
 enum Asked {
@@ -186,21 +184,10 @@ fn why_outdated(
         return Ok(Some(OUTDATED.into()));
     }
     let heading = &draft.manifest.heading;
-    Ok(service.centre.read(|state| {
-        used_number(state, exam, &heading.note).or(unfinished(state, exam, heading.stage).pop())
-    }))
-}
-
-/// Returns why the exam's next number cannot be signed: a lost history has used it. If no copy is left, officers may use
-/// it again under a note that says so, because both approve the note and the public reads it.
-fn used_number(state: &State, exam: ExamId, note: &str) -> Option<String> {
-    let lost = state.lost_publication(exam)?;
-    let (name, next) = (state.exam_name(exam), state.next_publication(exam));
-    (state.test(exam).is_none() && !note.to_lowercase().contains(REPLACES_LOST)).then(|| {
-        format!(
-            "a portal has publication {lost} of this exam, which this main server has lost, so the number {next} is used. Take that publication back from the auditor's set: `parikshactl exam take-back {name} DIR`. Only if nobody has a copy, publish with a note that has the words “{REPLACES_LOST}”"
-        )
-    })
+    let unfinished = service
+        .centre
+        .read(|state| unfinished(state, exam, heading.stage).pop());
+    Ok(used_number::refusal(service, exam, &heading.note).or(unfinished))
 }
 
 /// Previews a pending draft for the second officer. Blocks the thread.
@@ -281,7 +268,7 @@ pub(in crate::publish::results) fn blockers(
 ) -> Result<Vec<String>, ServiceError> {
     let exam = view.sheets.exam;
     let mut found = service.centre.read(|state| unfinished(state, exam, stage));
-    found.extend(service.centre.read(|state| used_number(state, exam, note)));
+    found.extend(used_number::refusal(service, exam, note));
     found.extend(answers_refusal(service, view));
     if view.inputs.keys.iter().any(|key| key.version == inputs::UNSTORED) {
         found.push("a correction is still being applied to this test; try again in a moment".into());
@@ -294,6 +281,7 @@ pub(in crate::publish::results) fn blockers(
     }
     if stage.has_results() {
         found.extend(view.summary(service)?.blockers);
+        found.extend(chosen_answers::blocker(service, view)?);
     }
     if stage == Stage::Correction && note.is_empty() {
         found.push("a revised result needs a note that tells the public why".into());

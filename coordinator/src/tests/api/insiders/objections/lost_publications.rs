@@ -5,7 +5,7 @@ use serde_json::json;
 use tokio::net::TcpListener;
 
 use super::{
-    super::board::{Board, PAPER, refused},
+    super::board::{Board, PAPER, refused, tet},
     portal_versions::serve,
 };
 
@@ -27,7 +27,16 @@ async fn a_number_that_a_portal_has_is_signed_again_only_under_a_note_that_says_
     };
     let ask = async {
         board.post("ops", "portals", json!({ "url": url })).await.unwrap();
-        board.get("ops", "portals").await.unwrap().to_string()
+        board.get("ops", "portals").await.unwrap();
+        refused(
+            board.post("asha", PUBLISH, plain.clone()).await,
+            "the number 2 is used",
+        );
+        assert_eq!(board.read(|state| state.lost_publication(tet())), None);
+        board.approve_link(&url).await;
+        let said = board.get("ops", "portals").await.unwrap().to_string();
+        board.cluster.until(|state| state.lost_publication(tet())).await;
+        said
     };
     let said = tokio::select! {
         said = ask => said,

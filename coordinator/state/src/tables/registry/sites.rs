@@ -301,7 +301,7 @@ impl Registry {
         exam: protocol::exam::ExamId,
         since: Option<Instant>,
     ) -> Option<Hash> {
-        let since = since.map(|at| format!(" since {}", at.0)).unwrap_or_default();
+        let since = since.map_or_default(|at| format!(" since {}", at.0));
         self.site_key(&format!("lock of exam {}{since}", exam.0), site, 0)
     }
 

@@ -59,7 +59,7 @@ tables! {
         /// The addresses to which officers have let candidates be sent.
         approved_links: Table<(), BTreeSet<String>> = Table::new(218_u8),
         /// The portals that were invited before approvals were needed, and are served without one until they are removed.
-        older_portals: Table<(), BTreeSet<String>> = Table::new(167_u8),
+        older_urls: Table<(), BTreeSet<String>> = Table::new(167_u8),
         /// The board file's revision at the last change of the notices or of the board's details.
         notices_revision: Table<(), Instant> = Table::new(186_u8),
         timings: Table<Round, Timing> = Table::new(106_u8),

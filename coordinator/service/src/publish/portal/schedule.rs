@@ -103,6 +103,9 @@ fn warnings(state: &State, (exam, number): (ExamId, u32), new: Timing) -> Vec<St
             .filter(|one| one.is_offline)
             .map(|one| format!("{} gets it only on a USB drive", one.url)),
     );
+    let waiting = portals.iter().filter(|one| !state.may_serve(one));
+    found
+        .extend(waiting.map(|one| format!("{} gets nothing until officers approve the link to it", one.url)));
     found.extend(crate::prepare::board::warning(state));
     let is_provisional = state
         .publications(exam)

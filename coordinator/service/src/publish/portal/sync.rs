@@ -9,10 +9,7 @@ use futures::{FutureExt as _, StreamExt as _, stream::FuturesUnordered};
 use ops_api::publish::portal::PortalFileState;
 use portal_format::{FileName, signed_file::Revision, wire::Status};
 use protocol::exam::ExamId;
-use state::{
-    State,
-    portal::{Portal, PortalCommand},
-};
+use state::portal::{Portal, PortalCommand};
 use tokio::time::Instant;
 
 use super::{alarms, evidence_copier, files, refill, status, test_sync};

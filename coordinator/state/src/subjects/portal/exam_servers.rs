@@ -74,7 +74,7 @@ impl State {
 
     /// Whether a portal may get files and be asked for objections.
     pub fn may_serve(&self, portal: &Portal) -> bool {
-        let older = self.subjects.portal.older_portals.get(&());
+        let older = self.subjects.portal.older_urls.get(&());
         self.may_link_to(&portal.url)
             || self.is_own_portal(portal)
             || older.is_some_and(|all| all.contains(&portal.url))
@@ -90,7 +90,7 @@ impl State {
     pub(crate) fn keep_older_portals(&mut self, before: u16, changes: &mut Changes) {
         let urls: BTreeSet<_> = self.portals().iter().map(|one| one.url.clone()).collect();
         if before < APPROVED_LEVEL && self.level() >= APPROVED_LEVEL && !urls.is_empty() {
-            self.subjects.portal.older_portals.put(changes, (), urls);
+            self.subjects.portal.older_urls.put(changes, (), urls);
         }
     }
 
@@ -98,7 +98,7 @@ impl State {
         super::command::change_board(self, at, changes, |board| {
             board.portals.retain(|one| one.url != url)
         });
-        let table = &mut self.subjects.portal.older_portals;
+        let table = &mut self.subjects.portal.older_urls;
         if let Some(mut urls) = table.get(&()).cloned()
             && urls.remove(url)
         {

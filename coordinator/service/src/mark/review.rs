@@ -109,6 +109,19 @@ impl Handler for DecideReview {
     }
 }
 
+/// Returns the cases of `candidates` that have several answers, as the list shows them. Blocks the thread.
+pub(crate) fn disputes(
+    service: &Service,
+    sitting: SittingId,
+    candidates: impl IntoIterator<Item = CandidateId>,
+) -> Result<Vec<ReviewRow>, ServiceError> {
+    let reviewer = Reviewer::new(service, sitting)?;
+    let cases = candidates.into_iter().flat_map(|one| reviewer.cases(one));
+    let cases: Vec<_> = cases.filter(|case| case.is_dispute() && !case.is_late).collect();
+    let origins = origins_of(service, sitting, &cases);
+    Ok(cases.iter().map(|case| reviewer.row(case, &origins)).collect())
+}
+
 /// Reads the origins of the answers in those of `cases` that have several. Blocks the thread.
 fn origins_of(service: &Service, sitting: SittingId, cases: &[Case]) -> Origins {
     let disputes = cases.iter().filter(|case| case.is_dispute());

@@ -6,6 +6,7 @@
 
 mod adjustments;
 pub(crate) mod class_marks;
+mod chosen_answers;
 mod difference;
 mod differing_keys;
 mod explain;

@@ -317,30 +317,43 @@ async fn an_essay_blocks_the_result_until_it_is_marked_and_a_later_mark_is_liste
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn two_devices_block_the_result_until_officers_have_decided() {
+async fn two_devices_block_the_result_until_officers_have_decided_by_one_rule() {
     let board = Board::over(PAPER, &[1]).await;
     board.begin(0, 1, 1, WRONG).await;
-    let other = Event::Answered {
-        item: ItemNo(1),
+    let other = |(item, option): (u16, u8)| Event::Answered {
+        item: ItemNo(item),
         epoch: Epoch::first(DeviceTag(10)),
-        seq: ResponseSeq(1),
-        response: Some(Response::Choice(OptionId(3))),
+        seq: ResponseSeq(item.into()),
+        response: Some(Response::Choice(OptionId(option))),
         marked: false,
         late: false,
     };
-    board.record(1, (1, 1), vec![other]).await;
+    board
+        .record(1, (1, 1), [(1, RIGHT[0]), (2, RIGHT[1])].map(other).into())
+        .await;
     board.close().await;
     assert_eq!(board.statuses().await, ["1 0/3  pending 1"]);
     let review = board.get("asha", "sittings/1/review").await.unwrap();
-    let mut answers = review[0]["answers"].as_array().unwrap().iter();
-    let right = answers.find(|one| one["response"]["choice"] == 3).unwrap();
-    let decision = json!({ "candidate": 1, "item": 1, "reason": "Her own device", "answer": right["id"] });
-    refused(
-        board.post("asha", "sittings/1/review", decision).await,
-        "awaits-approval",
-    );
-    board.approve().await;
+    let decide = async |item: usize, option: u8| {
+        let mut answers = review[item - 1]["answers"].as_array().unwrap().iter();
+        let id = &answers.find(|one| one["response"]["choice"] == option).unwrap()["id"];
+        let decision = json!({ "candidate": 1, "item": item, "reason": "Her own device", "answer": id });
+        refused(
+            board.post("asha", "sittings/1/review", decision).await,
+            "awaits-approval",
+        );
+        board.approve().await;
+    };
+    decide(1, RIGHT[0]).await;
+    decide(2, WRONG[1]).await;
     assert_eq!(board.statuses().await, ["1 1/3  scored 1"]);
+    refused(
+        board
+            .post("asha", "exams/tet/publications", json!({ "stage": "interim" }))
+            .await,
+        "by no single rule",
+    );
+    decide(2, RIGHT[1]).await;
     board.both("publications", json!({ "stage": "interim" })).await;
     board.verified(1).await;
     board.stop().await;

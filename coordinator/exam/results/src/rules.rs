@@ -67,7 +67,7 @@ pub struct Rules {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub normalise_anew_after: Option<u32>,
     /// The questions whose key is confirmed although another paper has the same question with a different key, such as
-    /// `2v1:7`.
+    /// `2v1:7`. If either key was corrected, the name also has their hash, as in a summary's `differing_keys`.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub keep_keys: BTreeSet<String>,
     /// Lower pass marks for some groups. A candidate to whom several apply gets the lowest.

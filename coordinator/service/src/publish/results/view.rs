@@ -70,9 +70,6 @@ impl View {
     }
 
     /// Returns the result's statistics, and everything that blocks its publication.
-    ///
-    /// Known gap: the rule `keep_keys` accepts that a question's key differs between papers, without recording the
-    /// keys. If a later correction makes them differ in another way, that is only a warning.
     pub(super) fn summary(&self, service: &Service) -> Result<Summary, ServiceError> {
         let districts = &self.sheets.manifest().districts;
         let mut summary = Summary::new(&self.sheets.table, &self.results, &self.inputs, districts);

@@ -79,6 +79,7 @@ pub(crate) struct Caches {
     /// Previews of exceptions (changes to a closed exam), each with the answer sheets that the exception would write.
     pub(crate) exceptions: Cache<Hash, (ExceptionPreview, results::Table)>,
     pub(crate) reviews: Cache<SittingId, Vec<ReviewRow>>,
+    pub(crate) repeats: crate::prepare::repeats::Repeats,
     pub(crate) revisions: crate::publish::results::revision::Revisions,
     pub(crate) portal_problems: Mutex<BTreeMap<(String, PortalTask), Vec<String>>>,
     /// The version of each portal that runs another than the centre, by the portal's address.

@@ -11,7 +11,7 @@ use protocol::{ids::CoordinatorId, time::Instant, wire::renewal::URGENT_DAYS};
 use serde::{Deserialize, Serialize};
 
 use self::venues::{TroubledVenue, VenueCause};
-use crate::OtherMaximum;
+use crate::{OtherMaximum, prepare::sittings::RepeatedQuestions};
 
 /// Something that a person should look at.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -281,6 +281,8 @@ pub enum AlarmKind {
     /// Because of their electives, some candidates of a sitting that has not closed have different maximum marks from
     /// the others.
     OtherMaximum(OtherMaximum),
+    /// A sitting that has not ended has questions of an earlier shift, whose candidates may have passed them on.
+    RepeatedQuestions(RepeatedQuestions),
     /// A district's own nodes are connected, but none of their candidates has begun a sitting that has been open for a
     /// while.
     NobodyBegan {
@@ -452,6 +454,7 @@ impl AlarmKind {
             | Self::NoAnswers { .. }
             | Self::AnswersOutstanding { .. }
             | Self::PaperNotReleased { .. }
+            | Self::RepeatedQuestions(_)
             | Self::SittingNotDelivered { .. } => Severity::Critical,
             Self::LogIncident { .. }
             | Self::Irregularity { .. }

@@ -109,6 +109,7 @@ async fn status_with(service: &Service, attendance: &Attendance) -> (Status, Vec
     }
     let mut alarms = alarms::of_centre(service, &answered);
     alarms.extend(electives::alarms(service).await);
+    alarms.extend(crate::prepare::repeats::alarms(service).await);
     alarms.extend(revision::alarms(service).await);
     let has_leader = !problems::lacks_leader(&alarms);
     for some in sites.chunks(SITES_AT_ONCE) {

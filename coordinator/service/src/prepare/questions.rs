@@ -41,6 +41,7 @@ use self::{
 pub(crate) use self::{
     carry::{KeyedCopy, Translation, accept_the_same},
     index::{Index, prints_by_item},
+    known::was_sat_by,
     uses::{in_common, repeats, sharing},
     wordings::Wordings,
 };

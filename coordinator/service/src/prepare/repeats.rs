@@ -1,8 +1,7 @@
 //! Warns of a paper's questions that were already used in an earlier shift, or whose answer key was unsealed in another
 //! paper. Planning a sitting, releasing a paper and closing an exam all do so. [`questions`] finds them.
-//!
-//! Known gap: a question that two shifts share raises no alarm. If all releases were approved beforehand, it is first
-//! reported when the exam is closed.
+
+mod alarms;
 
 use std::collections::BTreeSet;
 
@@ -12,6 +11,7 @@ use protocol::{
     sitting::Sitting,
 };
 
+pub(crate) use self::alarms::{Repeats, alarms};
 use crate::{Caller, Handler, Service, ServiceError, blocking, lookup, prepare::questions};
 
 impl Handler for GetRepeats {

@@ -169,6 +169,10 @@ fn words(problem: &Problem, overview: &Overview) -> (String, String) {
 
 fn of_board(kind: &Kind) -> Option<(String, String)> {
     let (title, advice) = match kind {
+        Kind::RepeatedQuestions(repeated) => (
+            t("problems.paper_repeats_earlier_shift").with("paper", &repeated.paper),
+            t("problems.finding_use_another_paper").with("finding", repeated.to_string().sentence()),
+        ),
         Kind::ResultOutdated { exam, .. } => (
             t("problems.result_of_exam_has_changed").with("exam", exam),
             t("problems.old_result_stays_valid"),
@@ -356,6 +360,7 @@ fn step(problem: &Problem, overview: &Overview, district: &str) -> Option<(Strin
             format!("/machines/bundle?district={district}"),
             t("problems.get_bundle"),
         ),
+        Kind::RepeatedQuestions(_) => (format!("/sittings/{sitting}"), t("common.details")),
         Kind::PaperNotReleased { paper } => (format!("/papers/{paper}"), t("problems.open_it")),
         _ => return None,
     })

@@ -17,7 +17,7 @@ pub(super) fn is_key_open(state: &State, paper: PaperRef, now: Instant) -> bool 
 
 /// Whether a paper was sat in an exam that is not closed yet, and all its sittings had ended by `until`. That must not be
 /// later than `now`, because an earlier answer would confirm a guess at a sealed question.
-pub(super) fn was_sat_by(state: &State, paper: PaperRef, until: Instant, now: Instant) -> bool {
+pub(crate) fn was_sat_by(state: &State, paper: PaperRef, until: Instant, now: Instant) -> bool {
     let is_open = |one: &Sitting| one.exam().is_some() && !state.is_closed(one.id);
     let mut all = state.sittings_on(paper).flat_map(|one| state.all_terms(one));
     state.sittings_on(paper).any(is_open)

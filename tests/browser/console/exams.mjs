@@ -178,7 +178,6 @@ async function theSeats(officer) {
   await officer.look("venues");
   await officer.follow("Remove the exam centre");
   await officer.go("Exams", exactly(EXAMS[1].title), "Draw seats…");
-  await officer.fill({ Seed: 7 });
   await officer.press("Show the draw");
   await officer.sees("Everybody gets a seat");
   await officer.follow(`Draw ${EXAMS[0].count + EXAMS[1].count} seats`);

@@ -11,7 +11,7 @@ use crate::{NamedCandidates, operation::operations};
 pub const SPARE_PERCENT: u8 = 10;
 
 operations! {
-    /// Shows the seats that a draw would give. Changes nothing.
+    /// Shows the seats that a draw could give. Changes nothing.
     Post "/api/v1/exams/{exam}/allotment/preview", Manage,
     PreviewAllotment { exam: String } with Draw => Allotment;
 
@@ -47,8 +47,10 @@ operations! {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Draw {
-    /// The random seed. The same seed, registrations, sittings and venues give the same seats.
-    pub seed: u64,
+    /// A seed with which to repeat a draw. Where the two-officer rule is in force, only a preview uses it. The default
+    /// is a random one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seed: Option<u64>,
     /// The percentage of each hall's computers that is kept spare, from 0 to 50. The default is 10.
     pub spare_percent: Option<u8>,
 }
@@ -64,8 +66,10 @@ pub struct JointDraw {
     pub venues: Vec<String>,
     /// The names of 1 to 16 exams that share a day, in any order.
     pub exams: Vec<String>,
-    /// The random seed. The same seed, exams, registrations, sittings and venues give the same seats.
-    pub seed: u64,
+    /// A seed with which to repeat a draw. Where the two-officer rule is in force, only a preview uses it. The default
+    /// is a random one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seed: Option<u64>,
     /// The percentage of each hall's computers that is kept spare, from 0 to 50. The default is 10.
     pub spare_percent: Option<u8>,
 }
@@ -75,8 +79,10 @@ pub struct JointDraw {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ResitDraw {
-    /// The random seed. The same seed, registrations, sittings and venues give the same seats.
-    pub seed: u64,
+    /// A seed with which to repeat a draw. Where the two-officer rule is in force, only a preview uses it. The default
+    /// is a random one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seed: Option<u64>,
     /// The percentage of each hall's computers that is kept spare, from 0 to 50. The default is 10.
     pub spare_percent: Option<u8>,
     /// The exam centres at which the resit is held, such as `Pune/Modern College`. Candidates of other districts keep
@@ -95,7 +101,7 @@ pub struct Allotment {
     /// The names of the other exams on the same days that still need seats and are not in this draw.
     #[serde(default)]
     pub left_out: Vec<String>,
-    /// The random seed of the draw.
+    /// The seed that the draw used. The same seed, registrations, sittings and venues give the same seats.
     pub seed: u64,
     /// The percentage of each hall's computers that the draw keeps spare.
     pub spare_percent: u8,

@@ -152,15 +152,10 @@ async fn allot(mut options: AllotOptions, client: &Client, output: &Output) -> R
         venues_file: options.venues_file.take(),
     }
     .names()?;
-    // Use only 32 bits, so that the seed can be read aloud, and survives programs that parse JSON numbers as floats.
-    let seed = options.seed.unwrap_or_else(|| rand::random::<u32>().into());
-    if options.seed.is_none() {
-        output.note(&format!("the seed is {seed}"));
-    }
     if let Some(resit) = options.resit {
-        return resit_seats::run(options, (resit, seed), client, output).await;
+        return resit_seats::run(options, resit, client, output).await;
     }
-    let all = output.spin("drawing seats", draw(&options, seed, client)).await?;
+    let all = output.spin("drawing seats", draw(&options, client)).await?;
     match all.as_slice() {
         [only] => output.show(only, view::allotment)?,
         _ => output.show(&all, |all| {
@@ -169,6 +164,9 @@ async fn allot(mut options: AllotOptions, client: &Client, output: &Output) -> R
                 .map(|one| format!("exam {}\n{}", one.exam, view::allotment(one)));
             each.collect::<Vec<_>>().join("\n\n")
         })?,
+    }
+    if let Some(first) = all.first() {
+        view::warn_of_seed(options.seed, first, output);
     }
     for one in &all {
         warn_of_allotment(one, output);
@@ -183,7 +181,10 @@ async fn allot(mut options: AllotOptions, client: &Client, output: &Output) -> R
         } else {
             ", with the same exam centres"
         };
-        output.note(&format!("this was a dry run. To give these seats: parikshactl exam allot {names} --seed {seed} --spare {}%{venues}", first.spare_percent));
+        output.note(&format!(
+            "this was a dry run. To draw the lot: parikshactl exam allot {names} --spare {}%{venues}",
+            first.spare_percent
+        ));
     }
     if let Some(others) = all
         .iter()
@@ -196,11 +197,11 @@ async fn allot(mut options: AllotOptions, client: &Client, output: &Output) -> R
 }
 
 /// Allots the seats at random, or previews the allotment.
-async fn draw(options: &AllotOptions, seed: u64, client: &Client) -> Result<Vec<Allotment>, Failure> {
+async fn draw(options: &AllotOptions, client: &Client) -> Result<Vec<Allotment>, Failure> {
     let body = JointDraw {
         exams: options.names.clone(),
         venues: options.venue.clone(),
-        seed,
+        seed: options.seed,
         spare_percent: options.spare,
     };
     if options.dry_run {

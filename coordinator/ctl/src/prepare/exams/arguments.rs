@@ -84,7 +84,7 @@ pub(crate) struct AllotOptions {
     /// Its name, as `exam list` shows it. Name all exams of one day, in any order, to draw them together
     #[arg(required = true, value_name = "NAME")]
     pub(super) names: Vec<String>,
-    /// Any whole number [default: a random one, which is printed]
+    /// The seed of a draw to repeat. Where two officers approve, only a dry run uses it [default: a random one, which is printed]
     #[arg(long)]
     pub(super) seed: Option<u64>,
     /// The share of each hall's computers that nobody gets, up to 50% [default: 10%]

@@ -8,7 +8,7 @@ use crate::{client::Client, failure::Failure, output::Output};
 
 pub(super) async fn run(
     options: AllotOptions,
-    (sitting, seed): (SittingId, u64),
+    sitting: SittingId,
     client: &Client,
     output: &Output,
 ) -> Result<(), Failure> {
@@ -18,7 +18,7 @@ pub(super) async fn run(
         ));
     };
     let body = ResitDraw {
-        seed,
+        seed: options.seed,
         spare_percent: options.spare,
         venues: options.venue,
     };
@@ -38,12 +38,11 @@ pub(super) async fn run(
             .await?
     };
     output.show(&allotment, view::allotment)?;
+    view::warn_of_seed(options.seed, &allotment, output);
     if !allotment.unseated.is_empty() {
         output.warn("these seats cannot be given, because not everybody would get one");
     } else if options.dry_run {
-        output.note(&format!(
-            "this was a dry run. To give these seats, repeat it with --seed {seed} and without --dry-run"
-        ));
+        output.note("this was a dry run. To draw the lot, repeat it without --dry-run");
     } else if allotment.seated > 0 {
         output.note(&format!(
             "next: print the resit's admit cards, with `parikshactl candidate cards --sitting {sitting}`"

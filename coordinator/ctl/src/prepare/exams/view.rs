@@ -185,6 +185,12 @@ pub(super) fn seb_files(files: &[SebFile]) -> String {
     )
 }
 
+pub(super) fn warn_of_seed(asked: Option<u64>, drawn: &Allotment, output: &crate::output::Output) {
+    if asked.is_some_and(|seed| seed != drawn.seed) {
+        output.warn("--seed was not used: where two officers approve, the main server draws the seed");
+    }
+}
+
 pub(super) fn allotment(allotment: &Allotment) -> String {
     let Allotment {
         seed,

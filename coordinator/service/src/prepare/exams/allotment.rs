@@ -72,7 +72,8 @@ fn alone(exam: String, Draw { seed, spare_percent }: Draw) -> JointDraw {
 
 impl Handler for PreviewJointAllotment {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
-        Ok(blocking::run(move || draw(&service, &self.body)).await??.0)
+        let seed = self.body.seed.unwrap_or_else(random_seed);
+        Ok(blocking::run(move || draw(&service, &self.body, seed)).await??.0)
     }
 }
 
@@ -80,7 +81,8 @@ impl Handler for AllotJointly {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let worker = service.clone();
         let (exams, asked) = (exams_of_one_day(&service, &self.body.exams)?, self.body.clone());
-        let (allotments, seats) = blocking::run(move || draw(&worker, &self.body)).await??;
+        let seed = seed_of_draw(&service, asked.seed);
+        let (allotments, seats) = blocking::run(move || draw(&worker, &self.body, seed)).await??;
         let venues = service
             .centre
             .read(|state| chosen_venues(state, &exams, &asked))?;
@@ -90,10 +92,7 @@ impl Handler for AllotJointly {
                 service.propose(&caller, Command::Subject(choice)).await?;
             }
         }
-        let Some(&Allotment {
-            seed, spare_percent, ..
-        }) = allotments.iter().find(|one| one.seated > 0)
-        else {
+        let Some(&Allotment { spare_percent, .. }) = allotments.iter().find(|one| one.seated > 0) else {
             return Ok(allotments);
         };
         service.has_room()?;
@@ -118,6 +117,18 @@ impl Handler for AllotJointly {
         }
         Ok(allotments)
     }
+}
+
+/// Returns the seed of a draw that is stored. Under the two-officer rule nobody may choose it: one officer could try
+/// seeds, or give out the candidates' numbers to suit one, and the result would still count as drawn by lot.
+fn seed_of_draw(service: &Service, asked: Option<u64>) -> u64 {
+    let allowed = asked.filter(|_| !service.centre.read(State::has_officers));
+    allowed.unwrap_or_else(random_seed)
+}
+
+/// It has only 32 bits, so that it survives programs that parse JSON numbers as floats.
+fn random_seed() -> u64 {
+    rand::random::<u32>().into()
 }
 
 async fn write(
@@ -211,12 +222,16 @@ impl Handler for UnseatCandidates {
 
 /// Draws seats without storing them. Returns each exam's report, and its seats in the order in which they are to be
 /// written. It takes seconds, so call it on a blocking thread.
-fn draw(service: &Service, asked: &JointDraw) -> Result<(Vec<Allotment>, Vec<Vec<DrawnSeat>>), ServiceError> {
+fn draw(
+    service: &Service,
+    asked: &JointDraw,
+    seed: u64,
+) -> Result<(Vec<Allotment>, Vec<Vec<DrawnSeat>>), ServiceError> {
     let (exams, now) = (exams_of_one_day(service, &asked.exams)?, service.now());
     let (mut requests, mut before) = (Vec::new(), Vec::new());
     for exam in &exams {
         let (request, own) = gather(service, exam, &exams, asked)?;
-        requests.push(request);
+        requests.push(Request { seed, ..request });
         before.push(own);
     }
     let drawn = match requests.as_slice() {

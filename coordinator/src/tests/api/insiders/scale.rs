@@ -42,7 +42,7 @@ async fn absentees_and_a_district_with_one_shift_do_not_choose_the_scale() {
     board
         .place([(9_000, json!({ "name": "Far", "preferences": [2] }))])
         .await;
-    board.draw_seats(7).await;
+    board.draw_seats().await;
     let scale = board.scale().await;
     assert_eq!(
         [&scale["status"], &scale["scale"]],
@@ -94,7 +94,7 @@ async fn a_draw_that_was_taken_back_or_kept_in_part_is_not_the_lot() {
     let clock = Arc::<SkippingClock>::default();
     let board = Board::in_two_shifts(clock.clone(), 12).await;
     let wanted = |id: u32| if id <= 6 { 1 } else { 2 };
-    board.draw_seats(1).await;
+    board.draw_seats().await;
     let first = [1, 2].map(|id| board.members_of(id));
     assert_eq!(placed(&board.scale().await), [[6, 0, 0]; 2]);
     board.post("asha", "exams/tet/unseat", json!({})).await.unwrap();
@@ -102,7 +102,7 @@ async fn a_draw_that_was_taken_back_or_kept_in_part_is_not_the_lot() {
         .zip(&first)
         .flat_map(|(sitting, ids)| ids.iter().map(move |id| (*id, json!({ "sitting": sitting }))));
     board.place(same).await;
-    board.draw_seats(1).await;
+    board.draw_seats().await;
     assert_eq!(
         placed(&board.scale().await),
         [[0, 0, 6]; 2],
@@ -110,13 +110,15 @@ async fn a_draw_that_was_taken_back_or_kept_in_part_is_not_the_lot() {
     );
 
     let mut misplaced: Vec<_> = (1..=12).collect();
-    for seed in 2..60 {
+    for round in 0..60 {
         let unseat = json!({ "sitting": 0, "venue": "", "hall": "", "seat": "" });
         board
             .place(misplaced.iter().map(|id| (*id, unseat.clone())))
             .await;
-        board.draw_seats(seed).await;
-        misplaced.retain(|id| !board.members_of(wanted(*id)).contains(id));
+        board.draw_seats().await;
+        // Two are drawn again in any case, because the first draw could happen to place everybody as wanted.
+        misplaced
+            .retain(|id| (round == 0 && [1, 12].contains(id)) || !board.members_of(wanted(*id)).contains(id));
         if misplaced.is_empty() {
             break;
         }
@@ -165,7 +167,7 @@ async fn a_draw_that_other_exams_have_steered_is_not_the_lot() {
             .await
             .unwrap();
     }
-    board.draw_seats(7).await;
+    board.draw_seats().await;
     assert_eq!(board.members_of(2), [1, 2, 3, 4, 5, 6]);
     assert_eq!(placed(&board.scale().await), [[0, 6, 0]; 2]);
     board.stop().await;
@@ -180,7 +182,7 @@ async fn people_who_were_tied_to_a_district_or_an_exam_centre_are_not_placed_by_
     board
         .place([3, 4].map(|id| (id, json!({ "venue": "School" }))))
         .await;
-    board.draw_seats(7).await;
+    board.draw_seats().await;
     assert_eq!(placed(&board.scale().await), [[4, 1, 0], [4, 3, 0]]);
     let back = json!({ "preferences": [1], "sitting": 2, "venue": "", "hall": "", "seat": "" });
     board.place([1, 2].map(|id| (id, back.clone()))).await;
@@ -191,7 +193,7 @@ async fn people_who_were_tied_to_a_district_or_an_exam_centre_are_not_placed_by_
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn swapping_names_among_the_drawn_numbers_is_placing_by_hand() {
     let board = Board::in_two_shifts(Arc::default(), 4).await;
-    board.draw_seats(7).await;
+    board.draw_seats().await;
     let [one, other] = [1, 2].map(|sitting| board.members_of(sitting)[0]);
     let renamed = |(id, name)| (id, json!({ "name": format!("Teacher {name}") }));
     board.place([(one, other), (other, one)].map(renamed)).await;
@@ -203,7 +205,7 @@ async fn swapping_names_among_the_drawn_numbers_is_placing_by_hand() {
 async fn equate_on_all_papers_declares_their_mean_and_only_two_officers_change_it() {
     let clock = Arc::<SkippingClock>::default();
     let board = Board::in_two_shifts(clock.clone(), 8).await;
-    board.draw_seats(7).await;
+    board.draw_seats().await;
     assert_has(
         &board.scale().await["warnings"],
         "fewer than 1500 candidates on papers 1v1, 2v1",
@@ -303,7 +305,7 @@ async fn taking_a_closing_back_restores_its_scale() {
     for scale in [json!(["1v1", "2v1"]), json!(["2v1"])] {
         let clock = Arc::<SkippingClock>::default();
         let board = Board::in_two_shifts(clock.clone(), 4).await;
-        board.draw_seats(7).await;
+        board.draw_seats().await;
         board.agree("rules", json!({ "scale": scale })).await;
         let [morning, evening] = [1, 2].map(|id| board.members_of(id));
         board.hold_shifts(&clock, [&morning, &evening]).await;

@@ -33,7 +33,6 @@ struct Seats<'a> {
     has_venues: bool,
     /// The other exams whose seats can be drawn together with this one's.
     others: Vec<ExamRow>,
-    seed: u32,
 }
 
 #[derive(Template)]
@@ -120,7 +119,6 @@ pub(crate) async fn page(cx: Context) -> PageResult {
         detail,
         fill: Fill::of(&detail.venues, &detail.exam.sittings, Some(plan)),
         has_venues: !cx.call(ListVenues {}).await?.is_empty(),
-        seed: 100_000_000 + rand::random::<u32>() % 900_000_000,
     };
     Reply::page(t("seats.seats_of_exam").with("exam", &detail.exam.title), &seats)
 }
@@ -134,7 +132,7 @@ pub(crate) async fn draw(cx: Context) -> PageResult {
     let body = JointDraw {
         venues,
         exams: [vec![exam.clone()], cx.form.all("with")].concat(),
-        seed: cx.form.get("seed")?,
+        seed: None,
         spare_percent: cx
             .form
             .get::<Option<u16>>("spare")?

@@ -208,7 +208,6 @@ impl Gathering {
             .collect();
         let request = Request {
             exam: exam.name.clone(),
-            seed: asked.seed,
             spare_percent,
             venues,
             shifts,

@@ -27,7 +27,7 @@ use state::{
     exam::{Entry, Exam, ExamCommand, Timetable, seated_at},
 };
 
-use super::{Before, gathering::checked_spare, report};
+use super::{Before, gathering::checked_spare, random_seed, report, seed_of_draw};
 use crate::{
     Caller, Handler, Service, ServiceError, blocking, lookup,
     prepare::{
@@ -58,8 +58,9 @@ struct ResitGathering {
 impl Handler for PreviewResitSeats {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         let exam = lookup::exam(&service, &self.exam)?;
+        let seed = self.body.seed.unwrap_or_else(random_seed);
         Ok(
-            blocking::run(move || draw(&service, &exam, self.sitting, &self.body))
+            blocking::run(move || draw(&service, &exam, self.sitting, &self.body, seed))
                 .await??
                 .0,
         )
@@ -69,9 +70,9 @@ impl Handler for PreviewResitSeats {
 impl Handler for AllotResitSeats {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let (found, worker) = (lookup::exam(&service, &self.exam)?, service.clone());
-        let exam = found.id();
+        let (exam, seed) = (found.id(), seed_of_draw(&service, self.body.seed));
         let (allotment, [vacated, seated]) =
-            blocking::run(move || draw(&worker, &found, self.sitting, &self.body)).await??;
+            blocking::run(move || draw(&worker, &found, self.sitting, &self.body, seed)).await??;
         if let Some(group) = allotment.unseated.first() {
             return Err(ServiceError::conflict(format!(
                 "no seat was changed, because there is none for {}: {}",
@@ -82,9 +83,7 @@ impl Handler for AllotResitSeats {
             return Ok(allotment);
         }
         service.has_room()?;
-        let Allotment {
-            seed, spare_percent, ..
-        } = allotment;
+        let spare_percent = allotment.spare_percent;
         service
             .propose(
                 &caller,
@@ -109,6 +108,7 @@ fn draw(
     exam: &Exam,
     resit: SittingId,
     asked: &ResitDraw,
+    seed: u64,
 ) -> Result<(Allotment, [Vec<Entry>; 2]), ServiceError> {
     let (id, now) = (exam.id(), service.now());
     let (mut gathering, named) = service.centre.read(|state| {
@@ -134,6 +134,7 @@ fn draw(
             gathering.request.taken.extend(taken);
         });
     }
+    gathering.request.seed = seed;
     let drawn = allot::draw(&gathering.request);
     let (mut allotment, _) = report(service, &gathering.request, before, &drawn, Vec::new());
     for group in &mut allotment.unseated {
@@ -222,7 +223,6 @@ impl ResitGathering {
             places: venues.iter().map(|one| one.site()).zip(0..).collect(),
             request: Request {
                 exam: exam.name.clone(),
-                seed: asked.seed,
                 spare_percent,
                 venues: venues.into_iter().cloned().collect(),
                 shifts: shifts

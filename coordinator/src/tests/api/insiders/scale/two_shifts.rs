@@ -69,8 +69,8 @@ impl Board {
         }
     }
 
-    pub(super) async fn draw_seats(&self, seed: u64) {
-        let draw = json!({ "exams": ["tet"], "seed": seed, "spare_percent": 0 });
+    pub(super) async fn draw_seats(&self) {
+        let draw = json!({ "exams": ["tet"], "spare_percent": 0 });
         self.post("asha", "allotment", draw).await.unwrap();
     }
 

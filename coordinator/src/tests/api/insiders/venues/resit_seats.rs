@@ -165,7 +165,8 @@ async fn a_resit_takes_the_seats_of_the_first_sitting_but_not_those_of_another_r
     board.enrol(&[7, 8]).await;
     put_venue(&board, "Beta", &[5]).await;
     plan(&board, &[1, 2, 3, 7, 8], 60).await;
-    draw(&board, 2, 7, &["Beta"]).await.unwrap();
+    let drawn = draw(&board, 2, 1 << 40, &["Beta"]).await.unwrap();
+    assert_ne!(drawn["seed"], 1_u64 << 40, "the centre draws the seed");
     assert!(seats(&board, &[1, 2, 3, 7, 8]).contains(&seats(&board, &[4])[0]));
     let exam = board.get("asha", "exams/tet").await.unwrap().to_string();
     assert!(!exam.contains("somebody else has their seat"), "{exam}");

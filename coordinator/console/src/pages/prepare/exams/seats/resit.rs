@@ -21,7 +21,6 @@ struct ResitSeats<'a> {
     resit: &'a SittingRow,
     /// The venues in each of the resit's districts, with their numbers of computers.
     venues: BTreeMap<String, Vec<(String, u32)>>,
-    seed: u32,
 }
 
 #[derive(Template)]
@@ -48,22 +47,16 @@ pub(crate) async fn page(cx: Context) -> PageResult {
                 .push((row.venue.name, seats));
         }
     }
-    let seed = 100_000_000 + rand::random::<u32>() % 900_000_000;
     Reply::page(
         t("seats.seats_of_exam").with("exam", &resit.title),
-        &ResitSeats {
-            exam,
-            resit,
-            venues,
-            seed,
-        },
+        &ResitSeats { exam, resit, venues },
     )
 }
 
 pub(crate) async fn draw(cx: Context) -> PageResult {
     let (exam, sitting) = (named(&cx).await?.name, cx.form.get("resit")?);
     let body = ResitDraw {
-        seed: cx.form.get("seed")?,
+        seed: None,
         spare_percent: cx
             .form
             .get::<Option<u16>>("spare")?

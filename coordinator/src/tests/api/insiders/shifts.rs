@@ -1,6 +1,6 @@
 //! An exam in two shifts: its own venues, one request for both releases, a question in both papers, a resit, and a fixed scale.
 
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 
 use serde_json::{Value, json};
 
@@ -14,6 +14,8 @@ use crate::harness::Cluster;
 const EVENING: &str = "key,stem,a,b,c,d\nA,SECRET capital?,Mumbai,Pune,Nagpur,Nashik\n\
     A,SECRET river?,Krishna,Godavari,Tapi,Bhima\nD,Which fort?,Salher,Torna,Rajgad,Raigad\n";
 const MINUTE: i64 = 60_000;
+/// It is larger than any seed that the centre draws.
+const CHOSEN_SEED: u64 = 1 << 40;
 
 /// Eight candidates are drawn into a morning in an hour and an evening in three. Returns those of each.
 async fn drawn(clock: Arc<SkippingClock>) -> (Board, [Vec<u32>; 2]) {
@@ -47,15 +49,19 @@ async fn agree(board: &Board, what: &str, body: Value) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn later_draws_keep_to_the_exams_own_venues() {
+async fn later_draws_keep_to_the_exams_own_venues_and_no_officer_chooses_a_seed() {
     let (board, _) = drawn(Arc::default()).await;
     board.enrol(&[9]).await;
     for (venues, seated) in [(json!([]), 0), (json!(["all"]), 1)] {
-        let draw = json!({ "exams": ["tet"], "seed": 7, "spare_percent": 0, "venues": venues });
-        assert_eq!(
-            board.post("asha", "allotment", draw).await.unwrap()[0]["seated"],
-            seated
-        );
+        let draw = json!({ "exams": ["tet"], "seed": CHOSEN_SEED, "spare_percent": 0, "venues": venues });
+        let preview = board
+            .post("asha", "allotment/preview", draw.clone())
+            .await
+            .unwrap();
+        assert_eq!(preview[0]["seed"], CHOSEN_SEED);
+        let drawn = board.post("asha", "allotment", draw).await.unwrap();
+        assert_eq!(drawn[0]["seated"], seated);
+        assert_ne!(drawn[0]["seed"], CHOSEN_SEED);
     }
     refused(
         board
@@ -96,16 +102,38 @@ async fn two_shifts_go_from_one_approval_to_a_fixed_scale() {
         for (id, given) in people.iter().zip([RIGHT, WRONG, [1, 1, 4]]) {
             board.sit(sitting, *id, given).await;
         }
+        if sitting == 1 {
+            assert_eq!(repeats_alarm(&board).await, None, "the morning has not ended");
+        }
         clock.skip(60 * MINUTE);
         if sitting == 1 {
+            let raised = async {
+                loop {
+                    if let Some(alarm) = repeats_alarm(&board).await {
+                        break alarm;
+                    }
+                }
+            };
+            let alarm = tokio::time::timeout(Duration::from_mins(1), raised)
+                .await
+                .unwrap();
+            assert_eq!([&alarm["place"]["sitting"]["id"], &alarm["repeated"]], [2, 2]);
             assert!(warnings().await.contains("which others have sat"));
             previews_resits(&board, morning[3]).await;
         }
     }
     clock.skip(60 * MINUTE);
+    assert_eq!(repeats_alarm(&board).await, None, "the evening has ended too");
     board.close().await;
     declares(&board, morning[0]).await;
+    accepts_only_the_keys_that_officers_saw(&board).await;
     board.stop().await;
+}
+
+async fn repeats_alarm(board: &Board) -> Option<Value> {
+    let status = board.get("asha", "status").await.unwrap();
+    let mut alarms = status["alarm_details"].as_array()?.iter();
+    alarms.find(|one| one["kind"] == "repeated-questions").cloned()
 }
 
 /// The resit would be during the evening, which has the same seats.
@@ -235,4 +263,29 @@ async fn declares(board: &Board, best: u32) {
         .await
         .unwrap();
     assert!(anew["difference"]["other_marks"].as_u64().unwrap() > 0);
+}
+
+/// The rules accept the river's two keys. A correction then gives the evening a third.
+async fn accepts_only_the_keys_that_officers_saw(board: &Board) {
+    let correct = async |key: &str| {
+        let file = format!("item,key\n2,{key}\n");
+        board.send("asha", "papers/2v1/key", &file).await.unwrap();
+        board.approve().await;
+        board.get("asha", "exams/tet/summary").await.unwrap()
+    };
+    let is_blocked = |summary: &Value| summary["blockers"].to_string().contains("a key differs");
+    let summary = correct("C").await;
+    assert!(is_blocked(&summary), "{summary}");
+    let mut rules = board.get("asha", "exams/tet/rules").await.unwrap()[1]["rules"].take();
+    rules["keep_keys"] = summary["differing_keys"]
+        .as_object()
+        .unwrap()
+        .keys()
+        .cloned()
+        .collect();
+    agree(board, "rules", rules).await;
+    assert!(!is_blocked(
+        &board.get("asha", "exams/tet/summary").await.unwrap()
+    ));
+    assert!(is_blocked(&correct("D").await));
 }

@@ -96,7 +96,7 @@ impl State {
 
     pub(super) fn remove_portal(&mut self, url: &str, at: Instant, changes: &mut Changes) {
         super::command::change_board(self, at, changes, |board| {
-            board.portals.retain(|one| one.url != url)
+            board.portals.retain(|one| one.url != url);
         });
         let table = &mut self.subjects.portal.older_urls;
         if let Some(mut urls) = table.get(&()).cloned()

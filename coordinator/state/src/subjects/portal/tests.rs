@@ -407,7 +407,7 @@ fn only_a_portal_from_before_the_upgrade_is_served_without_approval() {
     for name in ["Asha", "Bala"] {
         world.apply(crate::tests::one_pc::invite(name));
     }
-    let approval = crate::Act::Subject(SubjectCommand::Portal(C::ApproveLinks(["new".into()].into())));
+    let approval = Act::Subject(SubjectCommand::Portal(C::ApproveLinks(["new".into()].into())));
     let approve = |officer: &str| Command::Decide {
         act: approval.clone(),
         officer: Some(officer.into()),

@@ -31,7 +31,7 @@ pub struct Claims {
     #[serde(default)]
     pub stays: Stays,
     /// The access code that was in force at the sign-in. `None` in a token from 0.8.0 or earlier, which can only
-    /// deliver answers.
+    /// continue its attempt.
     #[serde(default)]
     pub code: Option<CodeClaim>,
     /// After a sign-in with an invigilator's spare code, the planned sitting for which that code was given. The token

@@ -114,13 +114,11 @@ impl Catalogue {
         Some(CodeClaim::new(known.code_hash, self.revision, self.as_of))
     }
 
-    /// Returns whether the candidate has got a new access code since the sign-in that led to this token, or may have
-    /// because the token names no code. The token can then only deliver answers.
+    /// Returns whether the candidate has got a new access code since the sign-in that led to this token. The token can
+    /// then only deliver answers.
     pub fn is_code_replaced(&self, claims: &Claims) -> bool {
-        let known = self.code(claims.candidate);
-        claims
-            .code
-            .is_none_or(|claimed| known.is_some_and(|known| claimed.is_replaced_by(known)))
+        let codes = claims.code.zip(self.code(claims.candidate));
+        codes.is_some_and(|(claimed, known)| claimed.is_replaced_by(known))
     }
 
     /// Returns the number of distinct people in all lists.

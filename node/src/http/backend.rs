@@ -19,7 +19,7 @@ use super::{
 use crate::{
     attempts::{
         Attempts, eligibility,
-        tokens::{self, Keys, TokenError, Verified},
+        tokens::{self, Keys, Verified},
     },
     feed::{Catalogue, Feed},
     log::on_disk::LogsOnDisk,
@@ -286,10 +286,7 @@ pub(super) fn check_district(catalogue: &Catalogue, claims: &Claims) -> Result<(
 /// Refuses a token whose access code was replaced. Every request but a save must pass this.
 pub(super) fn check_code(catalogue: &Catalogue, claims: &Claims) -> Result<(), Problem> {
     if catalogue.is_code_replaced(claims) {
-        // If the token names no code, the candidate's code may still be good, and they are only asked to sign in.
-        return Err(claims
-            .code
-            .map_or_else(|| TokenError::Expired.into(), |_| Problem::code_replaced()));
+        return Err(Problem::code_replaced());
     }
     Ok(())
 }

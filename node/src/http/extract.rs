@@ -22,7 +22,10 @@ use super::{
     backend::{Backend, check_code, check_district, token_keys},
     problem::{Problem, TOKEN_EXPIRED},
 };
-use crate::{attempts::tokens::WRITE_GRACE_MS, feed::Catalogue};
+use crate::{
+    attempts::tokens::{TokenError, WRITE_GRACE_MS},
+    feed::Catalogue,
+};
 
 /// The client's IP address, which is stored in each request's extensions.
 #[derive(Debug, Clone, Copy)]
@@ -167,6 +170,10 @@ impl FromRequestParts<Backend> for SignedIn {
         let catalogue = backend.feed().catalogue();
         let claims = claims_of(&catalogue, &parts.headers, backend, backend.when().at)?;
         check_code(&catalogue, &claims)?;
+        // Nothing shows whether this sign-in's code is still in force, and signing in again interrupts no exam.
+        if claims.code.is_none() && claims.attempt.is_none() {
+            return Err(TokenError::Expired.into());
+        }
         Ok(Self(claims))
     }
 }

@@ -30,7 +30,7 @@ use crate::{
         placement::Placement,
         rules::{Elsewhere, LockCheck, ReleaseState, StartRefusal, StartRequest, sees_questions},
         state::AttemptState,
-        tokens::{Device, DeviceProof},
+        tokens::{Device, DeviceProof, TokenError},
         wall,
     },
     feed::Catalogue,
@@ -310,6 +310,10 @@ fn device(
     claims: &Claims,
     form: &StartForm,
 ) -> Result<Device, Problem> {
+    // A token that names no access code only continues its own attempt.
+    if claims.code.is_none() && claims.attempt.is_none_or(|own| own.sitting != key.sitting) {
+        return Err(TokenError::Expired.into());
+    }
     let shown = DeviceProof {
         claims,
         proof: form.proof.as_deref(),

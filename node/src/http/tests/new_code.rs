@@ -192,7 +192,7 @@ async fn a_new_code_from_a_restored_centre_ends_a_sign_in_of_a_higher_revision()
 }
 
 #[tokio::test]
-async fn a_token_that_names_no_code_only_delivers_answers() {
+async fn a_token_that_names_no_code_only_continues_its_attempt() {
     let directory = tempfile::tempdir().unwrap();
     let node = Node::open(&directory).await;
     let catalogue = node.feed.catalogue();
@@ -204,21 +204,11 @@ async fn a_token_that_names_no_code_only_delivers_answers() {
     let signed_in = without_code(node.signed_in().await);
     let refused = node.get("sittings", &signed_in).await;
     assert_eq!(refused.problem(401), "token-expired");
-    let old = without_code(node.started().await);
-    assert_eq!(choose(&node, &old, 1, 2).await["acknowledged"][0]["late"], false);
-    let submission = json!({ "submission": "09".repeat(16), "digest": "00".repeat(32) });
-    for refused in [
-        node.get("attempt", &old).await,
-        node.post(START, &old, &json!({})).await,
-        node.post("attempt/submit", &old, &submission).await,
-    ] {
-        assert_eq!(refused.problem(401), "token-expired");
-    }
-
-    // The same device goes on after a sign-in, and needs no unlock.
-    let (signed_in, proof) = (node.signed_in().await, json!({ "proof": old }));
-    let new = token_of(&node.post(START, &signed_in, &proof).await.ok());
-    assert_eq!(choose(&node, &new, 2, 2).await["epoch_current"], true);
-    assert_eq!(choose(&node, &old, 99, 3).await["acknowledged"][0]["late"], true);
+    let sitting = without_code(node.started().await);
+    let renewed = token_of(&node.post(START, &sitting, &json!({})).await.ok());
+    assert_eq!(choose(&node, &renewed, 1, 2).await["epoch_current"], true);
+    node.add_exam(2);
+    let refused = node.post("sittings/2/start", &renewed, &json!({})).await;
+    assert_eq!(refused.problem(401), "token-expired");
     node.stop().await;
 }

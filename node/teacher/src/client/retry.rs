@@ -57,23 +57,10 @@ impl Client {
                     let held: Vec<Given> = self.shape(&body["responses"])?;
                     self.send_missing(&held).await?;
                 }
-                Err(error) if error.slug() == "token-expired" => self.sign_in_again().await?,
                 done => return done,
             }
         }
         self.submit(submission).await
-    }
-
-    /// Signs in and resumes the attempt, with the refused token as proof of the device. A transient error is ignored,
-    /// because the caller's next try will meet it again.
-    async fn sign_in_again(&mut self) -> Result<(), Refused> {
-        let proof = self.token.clone();
-        let mut result = self.sign_in().await.map(drop);
-        self.token = proof;
-        if let (Ok(()), Some(sitting)) = (&result, self.sitting) {
-            result = self.resume(sitting).await.map(drop);
-        }
-        result.or_else(|error| if error.is_passing() { Ok(()) } else { Err(error) })
     }
 
     /// Resends, with new sequence numbers, each acknowledged response that is missing from or different in `held`, the

@@ -2,8 +2,11 @@
 
 use std::{net::TcpListener, sync::Arc};
 
-use cluster::keys::own_certificates::IDENTITY_DIRECTORY;
+use cluster::keys::{
+    account_secrets::session, cluster_key::ClusterKey, own_certificates::IDENTITY_DIRECTORY,
+};
 use link::Identity;
+use protocol::time::Instant;
 use serde_json::json;
 use service::host_token;
 use state::officer_resets::DELAY_MS;
@@ -65,12 +68,23 @@ async fn the_machine_resets_an_officer_after_two_days_unless_an_officer_cancels(
     let form = json!({ "invitation": done["invitation"], "password": "four unrelated words here" });
     let activation = board.post("ops", "accounts/bala/activate", form).await.unwrap();
     assert!(activation["totp_uri"].is_string());
+    renew_sessions(&mut board);
     a_finished_reset_stays_until_another_officer_has_seen_it(&board).await;
     let audit = board.audit();
     for operation in ["\"announce reset from", "\"cancel reset from", "\"reset from"] {
         assert!(audit.contains(operation), "{operation}");
     }
     board.stop().await;
+}
+
+/// The sessions have expired while the test skipped four days.
+fn renew_sessions(board: &mut Board) {
+    let key = ClusterKey::read(&board.cluster.path("cluster.key")).unwrap();
+    let expires = Instant(Board::now() + 2 * DELAY_MS + HOUR_MS);
+    for name in ["asha", "engineer"] {
+        let session = board.read(|state| session(&key, state.account(name).unwrap(), expires));
+        board.tokens.insert(name, session);
+    }
 }
 
 async fn a_finished_reset_stays_until_another_officer_has_seen_it(board: &Board) {

@@ -197,6 +197,9 @@ const OTHER_ROWS: &[&str] = &[
     "5a 00000001 00x7 07, 01 01 02 0161 c8 01 014d",
     // The officers whose sign-ins turned strict mode on.
     "60, 01 02 01 02",
+    // A portal from before the approvals, and what one person granted alone.
+    "a7, 01 01 0175",
+    "a8, 01 03 0001 01 07x32 020175",
     // A venue's reopenings.
     "7c 0001 00x7 03, 01 05 00",
     // What is retired in a district.

@@ -172,10 +172,9 @@ impl Rules for HistoryCommand {
             Self::Fork(..) => "the backup has later changes than this copy".to_owned(),
             Self::NoteLostNode(node, ..) => format!("exam server {node}, which joined after the backup"),
             Self::NoteLostPublication(exam, number) => {
-                format!(
-                    "publication {number} of exam {}, which a portal has",
-                    state.exam_name(*exam)
-                )
+                let exam = state.exam(*exam).map(|one| format!("exam {}", one.name));
+                let exam = exam.as_deref().unwrap_or("a lost exam");
+                format!("publication {number} of {exam}, which a portal has")
             }
         }
     }
@@ -208,7 +207,7 @@ pub(crate) fn golden() -> crate::tests::Golden {
             (
                 "1a 03 fde9f58b102e49bb27 09",
                 Histories(HistoryCommand::NoteLostPublication(ExamId::of("e"), 9)),
-                "level 13|note lost publication|publication 9 of exam e, which a portal has||",
+                "level 13|note lost publication|publication 9 of a lost exam, which a portal has||",
             ),
         ],
         rows: &["bb27bb492e108bf5e9, 01 09", "e9, 01 06 04 01 0007"],

@@ -53,7 +53,7 @@ async fn a_number_that_a_portal_has_is_signed_again_only_under_a_note_that_says_
     let approved = board.send("bala", &format!("{request}/approve"), "").await;
     refused(approved, "the number 2 is used");
     board
-        .send("bala", &format!("{request}/reject"), "")
+        .post("bala", &format!("{request}/reject"), json!({ "reason": "Used" }))
         .await
         .unwrap();
     refused(board.post("asha", PUBLISH, plain).await, "exam take-back tet");

@@ -11,6 +11,12 @@ mod lan_certificates;
 mod leader_tasks;
 mod maintenance;
 mod session_store;
+/// In this crate's tests the seeds are fixed, so that a generated test can be repeated and shrunk.
+fn seat_seeds() -> rand::rngs::StdRng {
+    let key = if cfg!(test) { [0; 32] } else { rand::random() };
+    rand::SeedableRng::from_seed(key)
+}
+
 #[cfg(test)]
 mod tests;
 mod upgrade_finisher;
@@ -284,6 +290,7 @@ fn serve(
         uploads_max: settings.ops.uploads_max,
         tests: settings.tests,
         own_url,
+        seat_seeds: seat_seeds(),
     };
     let service = Service::start(deps, tasks);
     let router = ops_http::router(&service, Duration::from_millis(settings.ops.read_timeout_ms));

@@ -31,7 +31,7 @@ pub mod query;
 mod verdicts;
 
 use std::{
-    sync::{Arc, OnceLock, atomic::AtomicBool},
+    sync::{Arc, Mutex, OnceLock, atomic::AtomicBool},
     time::Duration,
 };
 
@@ -86,6 +86,8 @@ pub struct Deps {
     pub tests: TestSettings,
     /// The URL of this coordinator's ops API.
     pub own_url: String,
+    /// Gives the seeds of the draws of seats. Nobody may be able to predict it.
+    pub seat_seeds: rand::rngs::StdRng,
 }
 
 /// The shared context of all handlers. Clones are handles to the same state.
@@ -107,6 +109,7 @@ pub struct Service {
     people_caches: Arc<prepare::namesakes::PeopleCaches>,
     limits: Arc<access::authentication::limits::Limits>,
     own_url: Arc<str>,
+    seat_seeds: Arc<Mutex<rand::rngs::StdRng>>,
     /// Whether `pariksha serve` has reported that no other computer has reached the exam page yet.
     is_lan_untried: Arc<AtomicBool>,
     /// Set only in a dry run. The first proposed command is stored here instead of being sent to Raft.
@@ -147,6 +150,7 @@ impl Service {
             people_caches: Arc::default(),
             limits: Arc::default(),
             own_url: deps.own_url.into(),
+            seat_seeds: Arc::new(Mutex::new(deps.seat_seeds)),
             is_lan_untried: Arc::default(),
             intercepted: None,
         };

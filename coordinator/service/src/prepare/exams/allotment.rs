@@ -4,7 +4,10 @@
 mod gathering;
 mod resit;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::PoisonError,
+};
 
 use exams::{
     Patch, Venue,
@@ -123,10 +126,14 @@ impl Handler for AllotJointly {
 /// seeds, or give out the candidates' numbers to suit one, and the result would still count as drawn by lot.
 fn seed_of_draw(service: &Service, asked: Option<u64>) -> u64 {
     let allowed = asked.filter(|_| !service.centre.read(State::has_officers));
-    allowed.unwrap_or_else(random_seed)
+    allowed.unwrap_or_else(|| {
+        let mut seeds = service.seat_seeds.lock().unwrap_or_else(PoisonError::into_inner);
+        // It has only 32 bits, so that it survives programs that parse JSON numbers as floats.
+        rand::RngExt::random::<u32>(&mut *seeds).into()
+    })
 }
 
-/// It has only 32 bits, so that it survives programs that parse JSON numbers as floats.
+/// Returns a seed for a preview, which says nothing about that of the next draw.
 fn random_seed() -> u64 {
     rand::random::<u32>().into()
 }

@@ -76,11 +76,13 @@ fn seeds() -> Range<u64> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_rule_holds_through_generated_lives() {
-    let lives = stream::iter(seeds()).map(async |seed| (seed, live(&steps::generate(seed)).await));
+    let generated = seeds().map(|seed| (format!("seed {seed}"), steps::generate(seed)));
+    let sequences = generated.chain([("the untouched lot".into(), steps::untouched_lot())]);
+    let lives = stream::iter(sequences).map(async |(name, steps)| (name, live(&steps).await));
     let mut lives = lives.buffer_unordered(SEQUENCES_AT_ONCE);
     let (mut counts, mut failures) = (BTreeMap::<String, u64>::new(), BTreeMap::new());
     let mut cases = BTreeMap::<Case, u64>::new();
-    while let Some((seed, life)) = lives.next().await {
+    while let Some((name, life)) = lives.next().await {
         for case in life.cases {
             *cases.entry(case).or_default() += 1;
         }
@@ -88,7 +90,7 @@ async fn every_rule_holds_through_generated_lives() {
             *counts.entry(step.kind()).or_default() += 1;
         }
         for (breach, (details, length)) in life.breaches {
-            println!("seed {seed}: {breach:?}: {details}");
+            println!("{name}: {breach:?}: {details}");
             failures
                 .entry(breach)
                 .or_insert((life.accepted[..length].to_vec(), details));

@@ -110,15 +110,13 @@ async fn a_draw_that_was_taken_back_or_kept_in_part_is_not_the_lot() {
     );
 
     let mut misplaced: Vec<_> = (1..=12).collect();
-    for round in 0..60 {
+    for _ in 0..60 {
         let unseat = json!({ "sitting": 0, "venue": "", "hall": "", "seat": "" });
         board
             .place(misplaced.iter().map(|id| (*id, unseat.clone())))
             .await;
         board.draw_seats().await;
-        // Two are drawn again in any case, because the first draw could happen to place everybody as wanted.
-        misplaced
-            .retain(|id| (round == 0 && [1, 12].contains(id)) || !board.members_of(wanted(*id)).contains(id));
+        misplaced.retain(|id| !board.members_of(wanted(*id)).contains(id));
         if misplaced.is_empty() {
             break;
         }

@@ -7,7 +7,7 @@ use std::{fmt, ops::Range};
 use exams::{Hold, Stage};
 use rand::{RngExt as _, SeedableRng as _, rngs::StdRng, seq::IndexedRandom as _};
 
-pub(super) use self::shifts::{BankAct, Edit, Meanwhile, ShiftAct, Way};
+pub(super) use self::shifts::{BankAct, Edit, Meanwhile, ShiftAct, Way, untouched_lot};
 
 /// Everybody who is registered at the start. They are few, so that steps often meet in one person.
 pub(super) const PEOPLE: [u32; 5] = [1, 2, 3, 101, 102];

@@ -19,7 +19,7 @@ pub(in super::super) enum ShiftAct {
     PlanEmpty,
     /// Moves the last shift by a few minutes.
     MoveShift,
-    /// Draws shifts and seats with this seed.
+    /// Draws shifts and seats. The officer asks for this seed in vain.
     DrawSeats(u64),
     Unseat,
     /// Takes the drawn seats back and places everybody by hand, in the same shift if they had one.
@@ -68,6 +68,24 @@ pub(in super::super) enum Edit {
 
 impl Way {
     pub(in super::super) const ALL: [Self; 4] = [Self::Now, Self::Schedule, Self::ExamSchedule, Self::Shares];
+}
+
+/// Two shifts that one draw has filled, and that everybody sits. Few random sequences leave the lot so untouched.
+pub(in super::super) fn untouched_lot() -> Vec<Step> {
+    let [plan, draw, hold] = [
+        ShiftAct::PlanShift(None),
+        ShiftAct::DrawSeats(0),
+        ShiftAct::HoldShift,
+    ]
+    .map(Shift);
+    let mut steps = vec![plan, plan, draw, Step::SetRules(Papers::ToTheMean)];
+    for _ in 0..2 {
+        steps.push(hold);
+        steps.extend(PEOPLE.map(|id| Step::HandIn(id, id as usize % 4)));
+        steps.push(Step::Wait);
+    }
+    steps.extend([Step::Close, Step::Publish(Stage::Final)]);
+    steps
 }
 
 impl Dice {

@@ -48,7 +48,7 @@ async fn browser_portal_says_what_has_changed_and_why() -> Result<()> {
     cluster.file("rules.toml", RULES)?;
     cluster.file(
         "anew.toml",
-        format!("normalise_anew_after = 2\nkeep_keys = ['2v1:3']\n{RULES}"),
+        format!("normalise_anew_after = 2\nkeep_keys = ['2v1:3-602ebe']\n{RULES}"),
     )?;
     cluster.file("key.csv", "item,key\n3,A\n")?;
     cluster.file("open.csv", "number,category\n3,Open\n4,Open\n")?;

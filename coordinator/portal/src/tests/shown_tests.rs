@@ -117,8 +117,8 @@ fn a_test_under_the_name_of_a_lost_one_shows_nothing_of_that() {
     show(&mut portal, "tet", Vec::new(), &head(true, Some(START)));
     portal.upload(&lost).says(422, "older");
     assert!(portal.exam(ASHA).is_marks_only);
-    for (path, status) in [("GET /me/tet/sheet", 404), ("GET /exams/tet/1/keys/1v1", 401)] {
-        portal.as_candidate(ASHA, path, b"").assert(status);
+    for path in ["GET /me/tet/sheet", "GET /exams/tet/1/keys/1v1"] {
+        portal.as_candidate(ASHA, path, b"").assert(401);
     }
 }
 

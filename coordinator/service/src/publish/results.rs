@@ -5,8 +5,8 @@
 //! officers work with them.
 
 mod adjustments;
-pub(crate) mod class_marks;
 mod chosen_answers;
+pub(crate) mod class_marks;
 mod difference;
 mod differing_keys;
 mod explain;

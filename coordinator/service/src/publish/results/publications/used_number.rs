@@ -27,7 +27,7 @@ pub(super) fn refusal(service: &Service, exam: ExamId, note: &str) -> Option<Str
         let is_admitted = note.to_lowercase().contains(REPLACES_LOST);
         (lost >= next && state.test(exam).is_none() && !is_admitted).then(|| {
             format!(
-                "a portal has publication {lost} of this exam, which this main server has lost, so the number {next} is used. Take that publication back from the auditor's set: `parikshactl exam take-back {name} DIR`. Only if nobody has a copy, publish with a note that has the words “{REPLACES_LOST}”"
+                "a portal has publication {lost} of this exam, which this main server has lost, so the number {next} is used. Take that publication back from the auditor's set. Only if nobody has a copy, publish with a note that has the words “{REPLACES_LOST}”"
             )
         })
     })

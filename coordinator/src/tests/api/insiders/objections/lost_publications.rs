@@ -56,7 +56,10 @@ async fn a_number_that_a_portal_has_is_signed_again_only_under_a_note_that_says_
         .post("bala", &format!("{request}/reject"), json!({ "reason": "Used" }))
         .await
         .unwrap();
-    refused(board.post("asha", PUBLISH, plain).await, "exam take-back tet");
+    refused(
+        board.post("asha", PUBLISH, plain).await,
+        "Take that publication back",
+    );
 
     let admitted = json!({ "stage": "interim", "note": "This replaces a lost publication." });
     board.agree("publications", admitted).await;

@@ -11,12 +11,6 @@ mod lan_certificates;
 mod leader_tasks;
 mod maintenance;
 mod session_store;
-/// In this crate's tests the seeds are fixed, so that a generated test can be repeated and shrunk.
-fn seat_seeds() -> rand::rngs::StdRng {
-    let key = if cfg!(test) { [0; 32] } else { rand::random() };
-    rand::SeedableRng::from_seed(key)
-}
-
 #[cfg(test)]
 mod tests;
 mod upgrade_finisher;
@@ -438,4 +432,11 @@ fn public_url(settings: &CoordinatorSettings, bound: SocketAddr) -> String {
     } else {
         configured
     }
+}
+
+/// Returns the source of the seeds for draws of seats. In this crate's tests it is fixed, so that a generated test can
+/// be repeated and shrunk.
+fn seat_seeds() -> rand::rngs::StdRng {
+    let key = if cfg!(test) { [0; 32] } else { rand::random() };
+    rand::SeedableRng::from_seed(key)
 }

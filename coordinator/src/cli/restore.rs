@@ -102,17 +102,8 @@ pub(super) fn restore(flags: &Restore) -> Result<()> {
         setup::refuse_faults(&findings)?;
         place
     };
-    place.refuse_existing()?;
-    let existed = place.data.exists();
-    let held = make_centre(flags, &place, &key).inspect_err(|_| {
-        // The directory was empty before, and a retry needs it empty again.
-        for entry in place.entries() {
-            let _ = fs::remove_dir_all(&entry).or_else(|_| fs::remove_file(&entry));
-        }
-        if !existed {
-            let _ = fs::remove_dir(&place.data);
-        }
-    })?;
+    let installed_key = flags.data.is_none().then_some(Path::new(setup::KEY_FILE));
+    let held = restore_into(flags, &place, &key, installed_key)?;
     stdout::line(format_args!(
         "{}\nThis machine is the whole main server now. The exam servers deliver their newer answers again; what officers did since then must be done \
          again.\nPlan nothing until `parikshactl status` shows every exam server as connected. Then name a folder for the backup again.",
@@ -122,6 +113,29 @@ pub(super) fn restore(flags: &Restore) -> Result<()> {
         Some(_) => Ok(stdout::line(place.how_to_start())?),
         None => setup::start(),
     }
+}
+
+/// Makes the data directory, or leaves nothing behind. The package's service gets a copy of the key at `installed_key`.
+pub(super) fn restore_into(
+    flags: &Restore,
+    place: &MachineArguments,
+    key: &ClusterKey,
+    installed_key: Option<&Path>,
+) -> Result<Restoration> {
+    place.refuse_existing()?;
+    if let Some(installed) = installed_key {
+        setup::refuse_another_key(&flags.cluster_key, installed)?;
+    }
+    let new_folders: Vec<_> = place.data.ancestors().take_while(|path| !path.exists()).collect();
+    make_centre(flags, place, key, installed_key).inspect_err(|_| {
+        // The directory was empty before, and a retry needs it empty again.
+        for entry in place.entries() {
+            let _ = fs::remove_dir_all(&entry).or_else(|_| fs::remove_file(&entry));
+        }
+        for folder in new_folders {
+            let _ = fs::remove_dir(folder);
+        }
+    })
 }
 
 /// Returns whether the ops API's token is derived from the cluster key, as it is on one PC. A restore then needs no
@@ -157,7 +171,12 @@ fn taken(file: &Path, key: &ClusterKey, data: &Path) -> Result<Restoration> {
     restored.with_context(|| file.display().to_string())
 }
 
-fn make_centre(flags: &Restore, place: &MachineArguments, key: &ClusterKey) -> Result<Restoration> {
+fn make_centre(
+    flags: &Restore,
+    place: &MachineArguments,
+    key: &ClusterKey,
+    installed_key: Option<&Path>,
+) -> Result<Restoration> {
     let directory = place.make()?;
     let context = flags
         .context
@@ -181,11 +200,7 @@ fn make_centre(flags: &Restore, place: &MachineArguments, key: &ClusterKey) -> R
              the backup: replace the lost machines, or give `pariksha-coordinator recover` there"
         );
     }
-    let key_file = match flags.data {
-        Some(_) => std::path::absolute(&flags.cluster_key)?,
-        None => setup::install_key(&flags.cluster_key)?,
-    };
-    place.write_config(&key_file)?;
+    place.write_config(&std::path::absolute(installed_key.unwrap_or(&flags.cluster_key))?)?;
     if let Some(context) = &context {
         context.write(&place.data)?;
     } else if key_gives_token(held, key) {
@@ -203,8 +218,13 @@ fn make_centre(flags: &Restore, place: &MachineArguments, key: &ClusterKey) -> R
     }
     history::write_pending(&place.data, &next)?;
     let ca = authority::opened(&held.cluster, key).map_err(anyhow::Error::msg)?;
+    let identity = init::make_identity(place, &ca, held.by.0, Instant(SystemClock.wall_ms()))?;
+    // The key is outside the data directory, so it is written only after all checks.
+    if let Some(installed) = installed_key {
+        setup::install_key(&flags.cluster_key, installed)?;
+    }
     // Save the identity last, because its presence marks the data directory as complete.
-    init::make_identity(place, &ca, held.by.0, Instant(SystemClock.wall_ms()))?.save(&directory)?;
+    identity.save(&directory)?;
     if let Some((context, carried)) = context.zip(flags.context.as_ref()) {
         // Also update the copy given with `--context`, because parikshactl prefers an ops.json in its own folder. That
         // may fail on a read-only USB drive.

@@ -34,16 +34,20 @@ pub(super) async fn run(run: &Run, page: PageFiles) -> Result<()> {
     let layers = config::layers(&run.data, run.config.as_deref(), &run.overrides())?;
     let settings: CoordinatorSettings = layers.load()?;
     telemetry::init(&settings.log)?;
-    let _own = OwnData::take(&run.data, "pariksha-coordinator run")?;
+    lock_and_run(&settings, &run.data, page).await
+}
+
+pub(super) async fn lock_and_run(settings: &CoordinatorSettings, data: &Path, page: PageFiles) -> Result<()> {
+    let _own = OwnData::take(data, "pariksha-coordinator run")?;
     raise_open_files();
     let shutdown = CancellationToken::new();
     let signals = Signals::install(shutdown.clone(), Hangup::IsIgnored)?;
     let service = Service::begin();
-    let ended = until_it_ends(&settings, &run.data, page, &service, shutdown).await;
+    let ended = until_it_ends(settings, data, page, &service, shutdown).await;
     let goes_on = match &ended {
         Ok(End::Deleted) => true,
         Err(error) if format!("{error:#}").contains(DISK_FULL) => {
-            await_room(&settings, &run.data, &signals).await;
+            await_room(settings, data, &signals).await;
             true
         }
         Ok(End::Stopped) | Err(_) => false,

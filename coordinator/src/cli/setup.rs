@@ -212,7 +212,7 @@ fn further(
             .next()
             .context("the main server does not answer")?,
         token: token.to_string(),
-        cluster_key: install_key(&key_file)?,
+        cluster_key: install_key(&key_file, KEY_FILE.as_ref())?,
     };
     Ok(stdout::line(format_args!(
         "Joined as {}.",
@@ -220,17 +220,21 @@ fn further(
     ))?)
 }
 
-/// Copies the cluster key to where the service reads it. It never overwrites a different key, which may be the only
-/// copy.
-pub(super) fn install_key(file: &Path) -> Result<PathBuf> {
-    let installed = Path::new(KEY_FILE);
-    if installed.exists() {
-        let is_same = ClusterKey::read(installed)?.check_value() == ClusterKey::read(file)?.check_value();
-        ensure!(
-            is_same,
-            "{KEY_FILE} holds another key; move it away, and give the command again"
-        );
-    } else {
+/// Fails if `installed` has another key than `file`. That key may be the only copy.
+pub(super) fn refuse_another_key(file: &Path, installed: &Path) -> Result<()> {
+    ensure!(
+        !installed.exists()
+            || ClusterKey::read(installed)?.check_value() == ClusterKey::read(file)?.check_value(),
+        "{} holds another key; move it away, and give the command again",
+        installed.display()
+    );
+    Ok(())
+}
+
+/// Copies the cluster key to `installed`, where the service reads it.
+pub(super) fn install_key(file: &Path, installed: &Path) -> Result<PathBuf> {
+    refuse_another_key(file, installed)?;
+    if !installed.exists() {
         fs::create_dir_all(installed.parent().unwrap_or(installed))?;
         whole_file::create(installed, &fs::read(file)?)?;
     }

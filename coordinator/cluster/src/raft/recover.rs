@@ -80,6 +80,7 @@ pub fn make_alone(
         path: data.to_owned(),
         source,
     };
+    let rewound = machine.store_rewinds()?;
     machine.state_disk().resume_journal()?;
     let (mut wal, unused_log) = if let Some(wal) = wal {
         (wal.begin()?, None)
@@ -116,7 +117,7 @@ pub fn make_alone(
         last: index,
         lost: lost.into_iter().collect(),
         history: machine.read(state::State::history),
-        rewound: machine.rewound().to_vec(),
+        rewound,
         incomplete: lost_files.into_iter().map(|entry| entry.span.log).collect(),
         unused_log,
     })

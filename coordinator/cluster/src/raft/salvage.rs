@@ -2,8 +2,9 @@
 //!
 //! It looks in Raft's log, in copies of the archive, and in the backup. If frames are still missing, the start fails.
 //! Only `recover` goes further: it **rewinds** the log to before the damage, so that the node delivers the rest again.
+//! A rewind cannot be undone, so it is made in memory, and stored only once `recover` can no longer refuse.
 
-use std::{cell::RefCell, ops::ControlFlow, path::PathBuf};
+use std::{cell::RefCell, collections::BTreeMap, fs::File, ops::ControlFlow, path::PathBuf};
 
 use anyhow::Result;
 use bytes::Bytes;
@@ -12,7 +13,7 @@ use state::State;
 
 use super::{
     restore::evicted_prefixes,
-    state_disk::{ArchiveEntry, ArchiveRepair, Manifest, StateDisk},
+    state_disk::{ArchiveEntry, ArchiveRepair, StateDisk},
 };
 
 /// Passes all frames of some source to a visitor, until that breaks. Frames that cannot be read are skipped.
@@ -24,18 +25,28 @@ pub(super) struct Salvage<'a> {
     pub(super) raft_log: Option<&'a FrameSource<'a>>,
     pub(super) backup: Option<&'a FrameSource<'a>>,
     pub(super) may_rewind: bool,
-    /// Collects the files that the repair adds to the archive.
-    pub(super) created: Option<&'a RefCell<Vec<PathBuf>>>,
+    pub(super) repairs: Option<&'a RefCell<Repairs>>,
+}
+
+/// What a repair has changed in the archive, so that a refusal can undo it.
+#[derive(Default)]
+pub(super) struct Repairs {
+    pub(super) created: Vec<PathBuf>,
+    /// The files that the repair may have replaced, each with a handle to its former content.
+    pub(super) replaced: Vec<(PathBuf, File)>,
+}
+
+/// A log whose frames after `to` must be dropped from the disk.
+pub(super) struct Rewind {
+    pub(super) log: LogId,
+    pub(super) to: Watermark,
+    /// The rows that lower the log's watermark. There are none if the state counts no frame after `to`.
+    pub(super) rows: BTreeMap<Vec<u8>, Option<Vec<u8>>>,
 }
 
 impl Salvage<'_> {
-    /// Repairs or rewinds what it can, and returns the logs that it has rewound. `state` must not be folded yet.
-    pub(super) fn run(
-        &self,
-        disk: &StateDisk,
-        manifest: &mut Manifest,
-        state: &mut State,
-    ) -> Result<Vec<LogId>> {
+    /// Repairs what it can, and rewinds the other logs in `state`, which must not be folded yet.
+    pub(super) fn run(&self, disk: &StateDisk, state: &mut State) -> Result<Vec<Rewind>> {
         let evicted = evicted_prefixes(disk, state)?;
         let is_needed = |entry: &ArchiveEntry| {
             let evicted = evicted.get(&entry.span.log);
@@ -46,18 +57,22 @@ impl Salvage<'_> {
             let _ = disk.archive.verify(entry.span);
         }
         let lost = || disk.archive.entries(|entry| entry.is_lost() && is_needed(entry));
+        let paths = lost().into_iter().map(|entry| disk.archive.own_path(entry.span));
+        let replaced = paths.filter_map(|path| File::open(&path).ok().map(|file| (path, file)));
+        let replaced = replaced.collect();
         let mut repair = ArchiveRepair::new(disk, lost().into_iter().map(|entry| entry.span));
         let searched = search(&mut repair, self.raft_log)
             .and_then(|()| repair.offer_files(&disk.copied_files()))
             .and_then(|()| search(&mut repair, self.backup));
-        if let Some(created) = self.created {
-            created.borrow_mut().append(&mut repair.created);
+        if let Some(repairs) = self.repairs {
+            let created = repair.created;
+            repairs.replace(Repairs { created, replaced });
         }
         searched?;
         if !self.may_rewind {
             return Ok(Vec::new());
         }
-        let (lost, mut rewound) = (lost(), Vec::new());
+        let lost = lost();
         let firsts = lost
             .chunk_by(|one, next| one.span.log == next.span.log)
             .map(|of_log| of_log[0].span);
@@ -75,17 +90,16 @@ impl Salvage<'_> {
                 .iter()
                 .any(|(log, to)| state.is_counted_after(*log, to.sequence))
         {
-            return Ok(rewound);
+            return Ok(Vec::new());
         }
-        for (log, to) in ends {
-            disk.drop_frames_after(log, to)?;
-            let held = state.watermark(&log).sequence;
-            if to.sequence < held {
-                disk.write(manifest, &state.rewind_log(log, to).into_iter().collect(), &[])?;
-                rewound.push(log);
+        let rewind = |(log, to): (LogId, Watermark)| {
+            let mut rows = BTreeMap::new();
+            if to.sequence < state.watermark(&log).sequence {
+                rows.extend(state.rewind_log(log, to));
             }
-        }
-        Ok(rewound)
+            Rewind { log, to, rows }
+        };
+        Ok(ends.into_iter().map(rewind).collect())
     }
 }
 

@@ -71,7 +71,7 @@ use store::{
 pub(super) use self::{
     appending::JOURNAL_LEVEL,
     archive::{Archive, ArchiveEntry},
-    compaction::has_database,
+    compaction::{adopt_finished_copy, compact, has_database},
     directories::TableSums,
     missing::Summaries,
     packed::{CheckedRuns, unpack_all},

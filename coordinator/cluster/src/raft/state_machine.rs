@@ -37,7 +37,7 @@ use self::page_source::{Failure, page_source};
 pub(super) use self::{eviction::EvictionPolicy, snapshots::OpenSnapshot};
 use super::{
     restore::{fold_frames, read_rows},
-    salvage::Salvage,
+    salvage::{Rewind, Salvage},
     snapshot::Spool,
     types::{Applied, Entry, EntryId, Membership, Snapshot, SnapshotMeta, TypeConfig},
 };
@@ -77,8 +77,8 @@ struct Core {
     /// Held while a sitting is loaded, while sittings are evicted, and while the state is replaced. Lock it before
     /// `manifest`.
     eviction_lock: Mutex<()>,
-    /// The logs that were [rewound](super::salvage) when the store was opened.
-    rewound: Vec<LogId>,
+    /// The logs that were [rewound](super::salvage) in memory when the store was opened.
+    rewinds: Vec<Rewind>,
 }
 
 impl Machine {
@@ -90,15 +90,15 @@ impl Machine {
         eviction_policy: EvictionPolicy,
         salvage: Salvage<'_>,
     ) -> Result<Self, StateDiskError> {
-        let (state_disk, mut manifest) = StateDisk::open(dir, settings)?;
+        let (state_disk, manifest) = StateDisk::open(dir, settings)?;
         let failure = Failure::default();
         let source = page_source(&state_disk, &manifest, &failure);
-        let (mut state, mut rewound) = (read_rows(&state_disk, &manifest, &source)?, Vec::new());
+        let (mut state, mut rewinds) = (read_rows(&state_disk, &manifest, &source)?, Vec::new());
         state_disk.settle(&state.watermarks().collect())?;
         match fold_frames(&state_disk, &mut state, eviction_policy.before()) {
             Err(StateDiskError::Archive(path)) => {
-                let salvaged = salvage.run(&state_disk, &mut manifest, &mut state);
-                rewound = salvaged.map_err(|error| StateDiskError::Io(path, io::Error::other(error)))?;
+                let salvaged = salvage.run(&state_disk, &mut state);
+                rewinds = salvaged.map_err(|error| StateDiskError::Io(path, io::Error::other(error)))?;
                 fold_frames(&state_disk, &mut state, eviction_policy.before())?;
             }
             folded => folded?,
@@ -118,13 +118,24 @@ impl Machine {
                 eviction_policy,
                 wanted: Mutex::default(),
                 eviction_lock: Mutex::default(),
-                rewound,
+                rewinds,
             }),
         })
     }
 
-    pub(super) fn rewound(&self) -> &[LogId] {
-        &self.core.rewound
+    /// Stores the rewinds that [`Self::open`] has made in memory, and returns the logs whose watermarks they lower. Call
+    /// it once, before [`StateDisk::resume_journal`]. Blocks.
+    pub(super) fn store_rewinds(&self) -> Result<Vec<LogId>, StateDiskError> {
+        let (disk, mut rewound) = (self.state_disk(), Vec::new());
+        for Rewind { log, to, rows } in &self.core.rewinds {
+            disk.drop_frames_after(*log, *to)
+                .map_err(|error| StateDiskError::Io(disk.archive.dir().into(), io::Error::other(error)))?;
+            if !rows.is_empty() {
+                disk.write(&mut self.manifest(), rows, &[])?;
+                rewound.push(*log);
+            }
+        }
+        Ok(rewound)
     }
 
     /// Makes each later write wait for free space on `disk`, because a failed write would stop the state machine.

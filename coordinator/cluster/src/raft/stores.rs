@@ -8,7 +8,8 @@
 
 use std::{
     cell::RefCell,
-    fs, io,
+    fs,
+    io::{self, Read},
     path::{Path, PathBuf},
     sync::{Arc, OnceLock},
     thread,
@@ -22,10 +23,10 @@ use super::{
     data_directory::{LOG_DIRECTORY, STATE_DIRECTORY, has_begun},
     log_store::LogStore,
     peer_table::PeerTable,
-    salvage::{FrameSource, Salvage},
+    salvage::{FrameSource, Repairs, Salvage},
     settings::RaftSettings,
     start_error::StartError,
-    state_disk::{ARCHIVE_DIRECTORY, StateDiskError, has_database},
+    state_disk::{ARCHIVE_DIRECTORY, StateDiskError, adopt_finished_copy, compact, has_database},
     state_machine::{EvictionPolicy, Machine},
     wal::Wal,
 };
@@ -121,6 +122,7 @@ fn open_blocking(storage: Storage) -> Result<Opened, StartError> {
         });
         (stores.map_err(|error| with_advice(error, &data))?, None)
     };
+    let machine = compacted(machine, &settings, eviction_policy)?;
     machine.state_disk().resume_journal()?;
     let log = LogStore::new(wal.begin()?);
     if let Some(applied) = machine.last_applied() {
@@ -141,23 +143,49 @@ fn open_blocking(storage: Storage) -> Result<Opened, StartError> {
     })
 }
 
+/// Shrinks the database if that is due, and then opens the state again.
+fn compacted(
+    machine: Machine,
+    settings: &RaftSettings,
+    eviction_policy: EvictionPolicy,
+) -> Result<Machine, StateDiskError> {
+    machine.state_disk().remove_compaction_remains()?;
+    if !machine.state_disk().is_compaction_due() {
+        return Ok(machine);
+    }
+    let dir = machine.state_disk().dir().to_owned();
+    drop(machine);
+    compact(&dir, &settings.store)?;
+    let machine = Machine::open(&dir, &settings.store, eviction_policy, Salvage::default())?;
+    machine.state_disk().remove_compaction_remains()?;
+    Ok(machine)
+}
+
 /// Runs `check`, which opens the state with the salvage that it gets. If that fails, the database and the archive are
-/// put back as they were: sled writes when it opens a database, and a repair may add files and still lack others.
+/// put back as they were: sled writes when it opens a database, and a repair may write files and still lack others.
 ///
 /// Without room for a copy of the database, `check` runs all the same, because a full disk must not prevent a start.
 pub(super) fn undoing_if_refused<T>(
     data: &Path,
     check: impl FnOnce(Salvage<'_>) -> Result<T, StartError>,
 ) -> Result<T, StartError> {
-    let (archive, created) = (data.join(ARCHIVE_DIRECTORY), RefCell::default());
-    let (checkpoint, had_archive) = (Checkpoint::take(&data.join(STATE_DIRECTORY)), archive.exists());
+    let (archive, repairs) = (data.join(ARCHIVE_DIRECTORY), RefCell::default());
+    let state_dir = data.join(STATE_DIRECTORY);
+    let adopted = adopt_finished_copy(&state_dir)?;
+    let (checkpoint, had_archive) = (Checkpoint::take(&state_dir), archive.exists());
     let checked = check(Salvage {
-        created: Some(&created),
+        repairs: Some(&repairs),
         ..Salvage::default()
     });
     if checked.is_err() {
         match checkpoint.and_then(Checkpoint::put_back) {
-            Ok(()) => remove_repairs(&created.borrow(), (!had_archive).then_some(&archive)),
+            Ok(()) => {
+                undo_repairs(repairs.take(), (!had_archive).then_some(&archive));
+                if let Some(former) = adopted {
+                    // The next start finds the database under either name.
+                    let _ = fs::rename(&state_dir, former);
+                }
+            }
             Err(error) if error.kind() == io::ErrorKind::NotFound => {}
             Err(error) => {
                 tracing::warn!(%error, "opening the database has changed its files, and that cannot be undone");
@@ -167,13 +195,19 @@ pub(super) fn undoing_if_refused<T>(
     checked
 }
 
-/// Removes the `files` of a repair that the database no longer lists, and the folder if the repair has made it. What
-/// stays does no harm, so errors are ignored.
-fn remove_repairs(files: &[PathBuf], new_archive: Option<&PathBuf>) {
-    for file in files {
+/// Undoes a repair that the database no longer lists, and removes the folder if the repair has made it. What stays does
+/// no harm, so errors are ignored.
+fn undo_repairs(Repairs { created, replaced }: Repairs, new_archive: Option<&PathBuf>) {
+    for file in &created {
         let _ = fs::remove_file(file);
     }
-    if let Some(archive) = new_archive.filter(|_| !files.is_empty()) {
+    for (path, mut former) in replaced {
+        let mut bytes = Vec::new();
+        if held_file::is_displaced(&former, &path) && former.read_to_end(&mut bytes).is_ok() {
+            let _ = whole_file::replace(&path, &bytes);
+        }
+    }
+    if let Some(archive) = new_archive.filter(|_| !created.is_empty()) {
         let _ = fs::remove_file(archive.join("README.txt")).and_then(|()| fs::remove_dir(archive));
     }
 }

@@ -46,6 +46,12 @@ pub(super) fn describe_forks(forked: &Forked) -> Result<String> {
             fork.folder.display(),
             describe_state(&fork.state)?
         ));
+        lines.push(format!(
+            "    It ends with change {} at {}, and ran at {}.",
+            fork.state.index,
+            shown(fork.state.made, "%H:%M:%S")?,
+            fork.state.coordinators.join(", ")
+        ));
         lines.extend(
             fork.state
                 .warnings

@@ -299,7 +299,7 @@ impl Archive {
         }
     }
 
-    pub(super) fn own_path(&self, Span { log, after, .. }: Span) -> PathBuf {
+    pub(in crate::raft) fn own_path(&self, Span { log, after, .. }: Span) -> PathBuf {
         self.dir.join(format!(
             "{}-{:016x}-{}{EXTENSION}",
             log.node,

@@ -1,5 +1,5 @@
-//! Shrinks the database at startup, by copying it. sled reuses the space of removed rows, but hardly ever shortens its
-//! file.
+//! Shrinks the database by copying it, once a start can no longer be refused. sled reuses the space of removed rows, but
+//! hardly ever shortens its file.
 //!
 //! The copy is made in `DIR.shrinking`. Then `DIR` is renamed to `DIR.before-shrinking`, the copy is renamed to `DIR`,
 //! and the former is deleted. Up to 0.8.0 they were `DIR.new` and `DIR.old`, which people also call their own copies. So
@@ -17,7 +17,7 @@ use store::{
 };
 use upkeep::drives;
 
-use super::{BULK_BYTES, FRAME, FREED, StateDiskError};
+use super::{BULK_BYTES, FRAME, FREED, StateDisk, StateDiskError};
 
 /// Compaction is due once the removed rows' size exceeds the database file's size divided by this. Rows occupy about
 /// three times their own size in the file.
@@ -38,31 +38,46 @@ fn finished_copy(dir: &Path) -> Option<PathBuf> {
     pairs.into_iter().find(is_interrupted).map(|[new, _]| new)
 }
 
-/// Opens the database, compacting it first if that is due. If the copy fails, the database is used unchanged.
+/// Puts an interrupted compaction's finished copy in the database's place, and returns where it was.
+pub(in crate::raft) fn adopt_finished_copy(dir: &Path) -> Result<Option<PathBuf>, StateDiskError> {
+    finished_copy(dir)
+        .map(|copy| rename(&copy, dir).map(|()| copy))
+        .transpose()
+}
+
+/// Opens the database, or the copy that an interrupted compaction was about to put in its place.
 pub(super) fn open(dir: &Path, settings: &store::Settings) -> Result<Durable, StateDiskError> {
+    adopt_finished_copy(dir)?;
+    Ok(Durable::open(dir, settings)?)
+}
+
+/// Replaces the closed database with a compact copy. If the copy fails, the database stays. Call
+/// [`StateDisk::remove_compaction_remains`] before this, and again once the new database has been read.
+pub(in crate::raft) fn compact(dir: &Path, settings: &store::Settings) -> Result<(), StateDiskError> {
     let [new, old] = EXTENSIONS[0].map(|extension| dir.with_extension(extension));
-    if let Some(copy) = finished_copy(dir) {
-        rename(&copy, dir)?;
-    }
     let store = Durable::open(dir, settings)?;
-    remove(&old)?;
-    remove(&new)?;
-    if dir.is_symlink() || !is_due(&store)? {
-        return Ok(store);
-    }
-    let before = store.bytes_on_disk();
-    tracing::info!(bytes = before, "the database is being copied to shrink it");
+    let bytes = store.bytes_on_disk();
+    tracing::info!(bytes, "the database is being copied to shrink it");
     if let Err(error) = copy(&store, &new, settings).and_then(|()| Ok(fs::rename(dir, &old)?)) {
         tracing::warn!(%error, "the database cannot be shrunk");
-        remove(&new)?;
-        return Ok(store);
+        return remove(&new);
     }
     rename(&new, dir)?;
-    drop(store);
-    let store = Durable::open(dir, settings)?;
-    remove(&old)?;
-    tracing::info!(before, after = store.bytes_on_disk(), "the database is shrunk");
-    Ok(store)
+    tracing::info!("the database is shrunk");
+    Ok(())
+}
+
+impl StateDisk {
+    /// Returns whether [`compact`] is due. An error counts as no, because a start can do without it.
+    pub(in crate::raft) fn is_compaction_due(&self) -> bool {
+        !self.dir().is_symlink() && is_due(&self.store).unwrap_or(false)
+    }
+
+    /// Deletes the database that a compaction has replaced, and an unfinished copy.
+    pub(in crate::raft) fn remove_compaction_remains(&self) -> Result<(), StateDiskError> {
+        let [new, old] = EXTENSIONS[0].map(|extension| self.dir().with_extension(extension));
+        remove(&old).and_then(|()| remove(&new))
+    }
 }
 
 /// Returns the size of the rows that have moved to the archive since the last compaction.

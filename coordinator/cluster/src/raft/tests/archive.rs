@@ -17,7 +17,11 @@ use super::{
     past_exam::PastExam,
     writer::Writer,
 };
-use crate::raft::{Centre, RaftSettings, StateDiskError, pacer::Pacer, state_disk::StateDisk};
+use crate::raft::{
+    Centre, RaftSettings, StateDiskError,
+    pacer::Pacer,
+    state_disk::{StateDisk, compact},
+};
 
 fn files(data: &Path) -> Vec<PathBuf> {
     let all = fs::read_dir(data.join("archive"))
@@ -227,12 +231,17 @@ fn frames_are_read_while_they_move_and_after_an_interrupted_compaction() {
     let before = used_bytes();
     fs::create_dir(dir.with_extension("shrinking")).unwrap();
     fs::write(dir.with_extension("shrinking").join("db"), "half a copy").unwrap();
+    let disk = open();
+    disk.remove_compaction_remains().unwrap();
+    assert!(disk.is_compaction_due());
+    drop(disk);
+    compact(&dir, &store::Settings::default()).unwrap();
     reads_all(&open());
     assert!(used_bytes() < before / 10);
     fs::rename(&dir, dir.with_extension("shrinking")).unwrap();
-    fs::create_dir(dir.with_extension("before-shrinking")).unwrap();
     let disk = open();
     reads_all(&disk);
+    disk.remove_compaction_remains().unwrap();
     assert!(!dir.with_extension("before-shrinking").exists());
 
     let (file, span) = (

@@ -1,10 +1,18 @@
 //! People try other copies of a lone coordinator's folders. What is refused changes nothing, and what is accepted
 //! destroys nothing.
 
+use std::sync::Arc;
+
+use store::durable::{Batch, Checkpoint, Durable};
 use tempfile::TempDir;
 
 use super::*;
-use crate::raft::Recovered;
+use crate::raft::{
+    Recovered,
+    salvage::Salvage,
+    state_machine::{EvictionPolicy, Machine},
+    stores::undoing_if_refused,
+};
 
 /// Replaces one of the folders in `data` with the one in `image`.
 fn take(folder: &str, image: &TempDir, data: &Path) {
@@ -18,6 +26,31 @@ fn log_file(data: &Path) -> PathBuf {
 
 fn append_garbage(file: &Path) {
     fs::write(file, [fs::read(file).unwrap(), b"torn".to_vec()].concat()).unwrap();
+}
+
+/// Makes the database due to be shrunk, and adds the remains of an interrupted attempt at that.
+fn make_compaction_due(data: &Path) {
+    let store = Durable::open(&data.join("state"), &store::Settings::default()).unwrap();
+    let mut batch = Batch::default();
+    batch.put(b"g", &protocol::codec::encode(&(1_u64 << 40)).unwrap());
+    store.commit(batch).unwrap();
+    drop(store);
+    // This waits until the database is closed.
+    Checkpoint::take(&data.join("state")).unwrap();
+    fs::create_dir(data.join("state.shrinking")).unwrap();
+}
+
+/// Opens the state as `recover` does, and then refuses, as each of its later checks may.
+fn refuse_after_rewinding(data: &Path) {
+    let (settings, before) = (settings(), samples::files_below(data).unwrap());
+    let refused = undoing_if_refused(data, |mut salvage: Salvage<'_>| {
+        salvage.may_rewind = true;
+        let policy = EvictionPolicy::new(Arc::new(daemon::SystemClock), &settings);
+        Machine::open(&data.join("state"), &settings.store, policy, salvage)?;
+        Err::<(), _>(StartError::Deleted)
+    });
+    assert!(matches!(refused, Err(StartError::Deleted)), "{refused:?}");
+    assert_eq!(samples::files_below(data).unwrap(), before);
 }
 
 impl OpenExam {
@@ -60,32 +93,40 @@ async fn no_refusal_of_the_stored_data_changes_a_file() {
     exam.cluster.stop(1).await;
     let (newest, data) = (exam.cluster.image(1), exam.cluster.data(1));
     let remove = |name: &str| fs::remove_dir_all(data.join(name)).unwrap();
+    let remove_both = || ["state", "raft"].into_iter().for_each(remove);
+    let overwrite_database = || fs::write(data.join("state/db"), "damaged").unwrap();
     let try_older_state = || {
         fs::rename(data.join("state"), data.join("state.old")).unwrap();
         copy(&older.path().join("state"), &data.join("state"));
     };
+    let log = exam.nodes[0].log();
     let leave_one_file_to_repair_from = || {
+        // The repair of one log replaces this file, and that of the other log adds one.
+        let name = format!("archive/{}-{:016x}-501.frames", log.node, log.incarnation.0);
+        fs::write(data.join(name), "another copy's").unwrap();
         let all = segments(&data);
         fs::create_dir(data.join("archive/copy")).unwrap();
         fs::rename(&all[0], data.join("archive/copy/1.frames")).unwrap();
         fs::remove_file(&all[1]).unwrap();
     };
+    let lose_frames_before_compaction = || {
+        make_compaction_due(&data);
+        remove("archive");
+    };
+    let lose_frames_within_compaction = || {
+        fs::rename(data.join("state"), data.join("state.new")).unwrap();
+        fs::rename(data.join("archive"), data.join("state.old")).unwrap();
+    };
     let (gone, lacks, counted) = ("is gone", "lacks answers", Some("a closing has counted"));
-    let mishaps: [Mishap<'_>; 7] = [
+    let mishaps: [Mishap<'_>; 9] = [
         (&try_older_state, "is an older copy", None),
         (&|| damage(&log_file(&data)), "is damaged at byte", None),
         (&|| remove("state"), gone, Some(gone)),
-        (
-            &|| ["state", "raft"].into_iter().for_each(remove),
-            gone,
-            Some(gone),
-        ),
-        (
-            &|| fs::write(data.join("state/db"), "damaged").unwrap(),
-            "",
-            Some(""),
-        ),
+        (&remove_both, gone, Some(gone)),
+        (&overwrite_database, "", Some("")),
         (&|| remove("archive"), lacks, counted),
+        (&lose_frames_before_compaction, lacks, counted),
+        (&lose_frames_within_compaction, lacks, counted),
         (&leave_one_file_to_repair_from, lacks, counted),
     ];
     for (number, (mishap, of_start, of_recover)) in mishaps.into_iter().enumerate() {
@@ -95,23 +136,32 @@ async fn no_refusal_of_the_stored_data_changes_a_file() {
         append_garbage(&segments(&data).pop().unwrap());
         mishap();
         let before = samples::files_below(&data).unwrap();
-        let refusal = exam.refused_start().await;
-        assert!(refusal.contains(of_start), "{number}: {refusal}");
-        assert_eq!(
-            samples::files_below(&data).unwrap(),
-            before,
-            "{number}: {refusal}"
-        );
-        if let Some(words) = of_recover {
-            let refusal = exam.recover().unwrap_err().to_string();
+        let check = |refusal: String, words: &str| {
             assert!(refusal.contains(words), "{number}: {refusal}");
-            assert_eq!(
-                samples::files_below(&data).unwrap(),
-                before,
-                "{number}: {refusal}"
-            );
+            let after = samples::files_below(&data).unwrap();
+            assert_eq!(after, before, "{number}: {refusal}");
+        };
+        check(exam.refused_start().await, of_start);
+        if let Some(words) = of_recover {
+            check(exam.recover().unwrap_err().to_string(), words);
         }
     }
+    exam.cluster.put_back(1, &older);
+    remove("raft");
+    damage(&segments(&data)[0]);
+    refuse_after_rewinding(&data);
+    assert!(!exam.recover().unwrap().rewound.is_empty());
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 4)]
+async fn an_accepted_start_shrinks_the_database() {
+    let mut exam = OpenExam::new(1).await;
+    exam.deliver(1).await;
+    exam.restart(1, make_compaction_due).await;
+    let disk = exam.cluster.centre(1).inner.machine.state_disk();
+    assert!(exam.has_all(1) && !disk.is_compaction_due());
+    assert!(!disk.dir().with_extension("before-shrinking").exists());
+    exam.cluster.stop_all().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]

@@ -311,9 +311,11 @@ impl Cluster {
         token: &JoinToken,
         change: impl FnOnce(&mut JoinRequest),
     ) -> Result<Node, String> {
-        let Newcomer::Node(NodeId(port)) = token.newcomer else {
+        let Newcomer::Node(NodeId(id)) = token.newcomer else {
             panic!("a node's token");
         };
+        // After a restore, ids are too large to be ports.
+        let port = if id < 30_000 { id } else { 30_000 + id % 30_000 };
         let (link_key, https_key) = (PrivateKey::generate().unwrap(), PrivateKey::generate().unwrap());
         let signing = SigningKey::from_bytes(&rand::random());
         let mut request = JoinRequest {

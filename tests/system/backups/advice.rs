@@ -44,7 +44,7 @@ use tests::{
     crowd::{self, SignIn},
     exam::Exam,
     one_pc::{College, Pc},
-    portal::sample::{self, ctl},
+    portal::sample,
 };
 
 const DISTRICT: &str = "Campus";
@@ -92,9 +92,6 @@ async fn each_trouble_ends_when_its_advice_is_followed() -> Result<()> {
     files::another_place_is_named(&board, safe.path()).await?;
     let carried = files::a_folder_is_carried(&board, &drive, safe.path()).await?;
 
-    // This uses up a number, so a later exam server has one that no restore of the carried copy gives out again.
-    ctl(&board, &format!("node invite spare --district {DISTRICT}")).await?;
-    ctl(&board, "node remove spare").await?;
     backup::flush(&board, DISTRICT).await?;
     first.cut_power()?;
     let _stranger = first.give_address_away().await?;

@@ -26,6 +26,13 @@ use crate::{
 /// The cluster's feature level from which histories are recorded.
 pub const HISTORIES_LEVEL: u16 = 12;
 
+/// The cluster's feature level from which a restore skips the numbers that a lost history may have given out.
+const SKIPPING_LEVEL: u16 = 13;
+/// The start of 2026, in seconds since 1970.
+const SKIPPING_EPOCH_SECONDS: i64 = 1_767_225_600;
+/// Keeps a clock that is far ahead from using up the numbers.
+const SKIPPED_MAX: i64 = 2_000_000_000;
+
 /// The maximum number of exams with a lost publication. Portals report those, and are not trusted to stop.
 const LOST_EXAMS_MAX: usize = 1_000;
 
@@ -88,6 +95,16 @@ impl State {
     pub fn history_began(&self) -> Instant {
         let current = self.subjects.histories.current.get(&());
         current.map_or_default(|history| history.began)
+    }
+
+    /// Returns the lowest number that this history may give a candidate or a node. A restored centre cannot know which
+    /// numbers were given out after its backup, so it goes by the time of the restore, which rises faster than numbers
+    /// are used.
+    pub(crate) fn first_number_of_history(&self) -> u32 {
+        if self.level() < SKIPPING_LEVEL {
+            return 0;
+        }
+        (self.history_began().0 / 1000 - SKIPPING_EPOCH_SECONDS).clamp(0, SKIPPED_MAX) as u32
     }
 
     /// Returns the id of [`Self::history`].

@@ -1,7 +1,12 @@
-use protocol::{feed::NodeEntry, ids::KeyVersion, wire::join::Newcomer};
+use protocol::{
+    feed::NodeEntry,
+    history::{History, HistoryId},
+    ids::KeyVersion,
+    wire::join::Newcomer,
+};
 
 use super::*;
-use crate::model::bounds::UPLOADS_MAX;
+use crate::{SubjectCommand, histories::HistoryCommand, model::bounds::UPLOADS_MAX};
 
 fn join(newcomer: Newcomer, secret: &[u8], key: u8, at: i64) -> Command {
     Command::UseJoin {
@@ -92,6 +97,35 @@ fn a_node_that_the_centre_forgot_is_taken_back_under_its_own_number() {
         Outcome::Join(Newcomer::Node(NodeId(10))),
         "nobody gets its number"
     );
+}
+
+#[test]
+fn a_restored_centre_gives_no_new_node_the_id_of_a_lost_one() {
+    const JANUARY_2027: Instant = Instant(1_798_761_600_000);
+    let subject = |command| Command::Subject(SubjectCommand::Histories(command));
+    for (level, first, district_of_lost) in [(12, 1, MUMBAI), (13, 31_536_000, PUNE)] {
+        let mut world = World::empty();
+        world.apply(init("Maharashtra"));
+        world.apply(Command::FinishUpgrade { level });
+        for name in ["Mumbai", "Pune"] {
+            world.apply(Command::AddDistrict { name: name.into() });
+        }
+        let history = History::new(HistoryId(5), JANUARY_2027);
+        world.apply(subject(HistoryCommand::Restore(CoordinatorId(1), history)));
+        for id in [first, first + 1] {
+            let invited = world.apply(Command::MakeJoin {
+                newcomer: NewNewcomer::NewNode {
+                    name: format!("Mumbai-{id}"),
+                    district: MUMBAI,
+                },
+                secret_hash: Hash::ZERO,
+                expires: Instant(1000),
+            });
+            assert_eq!(invited, Outcome::Join(Newcomer::Node(NodeId(id))));
+        }
+        world.apply(subject(HistoryCommand::NoteLostNode(NodeId(1), PUNE, [7; 32])));
+        assert_eq!(world.state.node(NodeId(1)).unwrap().district, district_of_lost);
+    }
 }
 
 #[test]
@@ -419,7 +453,7 @@ fn the_portals_get_a_new_revision_exactly_when_the_list_of_public_exam_servers_c
         is_offline: false,
         takes_objections: false,
     };
-    let set = crate::SubjectCommand::Portal(PortalCommand::SetPortal(portal));
+    let set = SubjectCommand::Portal(PortalCommand::SetPortal(portal));
     world.apply(Command::Subject(set));
     let (mumbai, pune) = (NodeId(1), NodeId(2));
     let district = world.state.node(pune).unwrap().district;
@@ -467,7 +501,7 @@ fn an_address_is_linked_only_from_its_approval_until_it_is_given_up() {
 
     let mut world = World::ready();
     world.apply(Command::FinishUpgrade { level: 12 });
-    world.apply(Command::Subject(crate::SubjectCommand::Portal(
+    world.apply(Command::Subject(SubjectCommand::Portal(
         PortalCommand::SetPortal(Portal {
             url: "https://exam.example.org".into(),
             ca_certificate: String::new(),
@@ -477,7 +511,7 @@ fn an_address_is_linked_only_from_its_approval_until_it_is_given_up() {
     )));
     let (node, url) = (NodeId(1), "https://m.example.org");
     world.apply(admit_sharing(Newcomer::Node(node), b"Mumbai", "m.example.org"));
-    let approval = crate::SubjectCommand::Portal(PortalCommand::ApproveLinks([url.into()].into()));
+    let approval = SubjectCommand::Portal(PortalCommand::ApproveLinks([url.into()].into()));
     let approve = || Command::Decide {
         act: crate::Act::Subject(approval.clone()),
         officer: None,
@@ -524,7 +558,7 @@ fn only_the_node_on_a_coordinators_machine_shares_its_address() {
     assert!(is_refused(&mut world, joining.clone()));
     world.apply(Command::FinishUpgrade { level: 10 });
     let share = crate::lan::LanCommand::ShareMachine(own, coordinator_id);
-    world.apply(Command::Subject(crate::SubjectCommand::Lan(share)));
+    world.apply(Command::Subject(SubjectCommand::Lan(share)));
     world.apply(joining);
     assert!(is_refused(&mut world, move_sharing(own, "10.0.0.2")));
     let second = admit_sharing(Newcomer::Node(other), b"Pune", "10.0.0.1");

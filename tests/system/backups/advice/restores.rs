@@ -98,7 +98,7 @@ impl Restores<'_> {
         let mut pc = self.college.new_pc()?;
         self.restore(&mut pc, backup).await?;
         let (board, own) = (pc.board(), nodes(&pc).await?);
-        ensure!(own.len() == 1 && own < unknown, "{own:?}, {unknown:?}");
+        ensure!(own.len() == 1 && own != unknown, "{own:?}, {unknown:?}");
 
         let file = board.path("old.export");
         lost.node(&format!("log export --out {}", file.display())).await?;

@@ -1,5 +1,7 @@
 //! Applies the commands that set up the cluster, its districts and its machines.
 
+use protocol::ids::NodeId;
+
 use crate::{
     model::{
         command::Command,
@@ -41,7 +43,11 @@ impl State {
                 newcomer,
                 secret_hash,
                 expires,
-            } => registry.make_join(newcomer, *secret_hash, *expires, changes),
+            } => {
+                let id_min = NodeId(self.first_number_of_history());
+                self.registry
+                    .make_join(newcomer, *secret_hash, *expires, id_min, changes)
+            }
             Command::UseJoin { .. } | Command::Admit { .. } | Command::AdmitSharingPrivate { .. } => {
                 let shown = JoinDetails::of(command).ok_or(Rejection::Misrouted)?;
                 self.registry.use_join(&shown, &self.shared_machines(), changes)

@@ -23,13 +23,6 @@ use crate::{
 /// The first candidate number to be assigned. Six-digit numbers are read out and typed with few mistakes.
 const FIRST_NUMBER: u32 = 100_001;
 
-/// The cluster's feature level from which a restore skips the numbers that a lost history may have given out.
-const SKIPPING_LEVEL: u16 = 13;
-/// The start of 2026, in seconds since 1970.
-const SKIPPING_EPOCH_SECONDS: i64 = 1_767_225_600;
-/// Keeps a clock that is far ahead from using up the numbers.
-const SKIPPED_MAX: i64 = 2_000_000_000;
-
 /// Registrations as they would be after a command.
 type Patched = Vec<(CandidateId, Registration)>;
 
@@ -284,15 +277,6 @@ impl State {
         self.check_clashes(&timetable, exam, &seated)?;
         self.check_resit_seats(&timetable, exam, &seated, at)?;
         Ok(all)
-    }
-
-    /// Returns the lowest number that this history may give out. A restored centre cannot know which numbers were given out
-    /// after its backup, so it goes by the time of the restore, which rises faster than numbers are used.
-    fn first_number_of_history(&self) -> u32 {
-        if self.level() < SKIPPING_LEVEL {
-            return 0;
-        }
-        (self.history_began().0 / 1000 - SKIPPING_EPOCH_SECONDS).clamp(0, SKIPPED_MAX) as u32
     }
 
     /// Returns the first of `count` consecutive candidate numbers that were never used or reserved.

@@ -105,11 +105,12 @@ impl Registry {
         newcomer: &NewNewcomer,
         secret_hash: Hash,
         expires: Instant,
+        node_id_min: NodeId,
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
         let newcomer = match newcomer {
             NewNewcomer::NewNode { name, district } => {
-                Newcomer::Node(self.plan_node(name.trim(), (*district).into(), changes)?)
+                Newcomer::Node(self.plan_node(name.trim(), (*district).into(), node_id_min, changes)?)
             }
             NewNewcomer::NewCoordinator => Newcomer::Coordinator(self.plan_coordinator(changes)?),
         };
@@ -154,11 +155,13 @@ impl Registry {
     }
 
     /// Plans a node and returns its id. A node that was already planned and has not joined keeps its id, so that its
-    /// new token replaces the old one.
+    /// new token replaces the old one. A new node's id is at least `id_min`, because a lost history may have given out
+    /// lower ids.
     pub(crate) fn plan_node(
         &mut self,
         name: &str,
         site: Site,
+        id_min: NodeId,
         changes: &mut Changes,
     ) -> Result<NodeId, Rejection> {
         if let Some(id) = self.planned_node(name, site)? {
@@ -167,7 +170,7 @@ impl Registry {
         self.room_for_nodes(1)?;
         room("nodes", self.nodes_at(site).count(), SITE_NODES_MAX)?;
         let id = self.count(changes, |counters| {
-            counters.node = NodeId(counters.node.0 + 1);
+            counters.node = NodeId(counters.node.0 + 1).max(id_min);
             counters.node
         });
         let row = NodeRow {

@@ -17,6 +17,16 @@ pub fn district_of(centre: &Centre, node: NodeId) -> Option<DistrictId> {
     centre.read(|state| state.member(node).map(|row| row.district))
 }
 
+/// Checks that the centre has the district of a node that it does not know. The error names the remedy, and fits into
+/// the reason for closing a link.
+pub fn check_district(centre: &Centre, district: DistrictId) -> Result<(), String> {
+    centre.read(|state| state.district(district).map(drop)).ok_or_else(|| {
+        format!(
+            "this exam server's district, number {district}, was added after the main server's backup; add the missing districts there again, in their old order, so that they get their old numbers"
+        )
+    })
+}
+
 /// Returns whether somebody has removed the node. A node that only a lost history knew may still be taken back.
 pub(super) fn was_removed(centre: &Centre, node: NodeId) -> bool {
     centre.read(|state| state.has_left(node) && !state.is_lost_node(node))

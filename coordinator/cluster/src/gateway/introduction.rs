@@ -53,6 +53,7 @@ impl Gateway {
                 other => waiting.push((other, stream)),
             }
         };
+        let district = introduction.word.endorsement.district;
         match self.register_again(node, introduction, site).await {
             Ok(()) => {
                 tracing::warn!(%node, "a node was taken back that joined after the copy from which the centre was put back");
@@ -60,6 +61,10 @@ impl Gateway {
             }
             Err(why) => {
                 tracing::warn!(%node, why, "a node that is not registered cannot be taken back");
+                // The caller's advice to join again is wrong for this node, which is taken back once its district exists.
+                if let Err(remedy) = access::check_district(centre, district) {
+                    connection.close(&remedy);
+                }
                 None
             }
         }
@@ -81,6 +86,7 @@ impl Gateway {
         if word.endorsement.node != node {
             return Err("it shows another node's word".to_owned());
         }
+        access::check_district(&inner.centre, word.endorsement.district)?;
         let entry = NodeEntry {
             id: node,
             district: word.endorsement.district,

@@ -118,5 +118,24 @@ async fn only_the_clusters_own_word_takes_a_node_back() {
         let expected = venue.map(|venue| Venue::site_named(PUNE, venue));
         assert_eq!(access::site_of(&centre, NodeId(node)), expected, "{taken:?}");
     }
+    a_node_waits_for_its_lost_district(&cluster, introduction(43).entry).await;
     cluster.stop().await;
+}
+
+async fn a_node_waits_for_its_lost_district(cluster: &Cluster, entry: NodeEntry) {
+    let ((gateway, key), centre) = (gateway(cluster), cluster.running.centre());
+    let (node, nashik) = (entry.id, DistrictId(2));
+    let keys = evidence::keys(centre, &key).await.unwrap();
+    let endorsed = evidence::endorse(&keys, &key, (node, nashik), [7; 32]).unwrap();
+    let introduction = Introduction {
+        entry,
+        word: endorsed.endorsement,
+    };
+    let refused = gateway.register_again(node, introduction.clone(), None).await;
+    let remedy = refused.unwrap_err();
+    // A link's reason for closing has at most 200 bytes, and a district's number up to three digits.
+    assert!(remedy.contains("number 2,") && remedy.len() <= 198, "{remedy}");
+    assert_eq!(cluster.ctl(&["district", "add", "Nashik"]).await, 0);
+    gateway.register_again(node, introduction, None).await.unwrap();
+    assert_eq!(access::district_of(centre, node), Some(nashik));
 }

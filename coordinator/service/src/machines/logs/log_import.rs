@@ -3,7 +3,10 @@
 //! by log and sequence number. Its frames also repair the archive.
 
 use bytes::Bytes;
-use cluster::{gateway::entries, keys::evidence};
+use cluster::{
+    gateway::{access, entries},
+    keys::evidence,
+};
 use ops_api::{
     ClusterRow, ImportedPart,
     machines::logs::{GetCluster, ImportLog},
@@ -79,6 +82,7 @@ async fn admit(
         .read(|state| state.node(log.node).map(|row| row.district));
     match district {
         None if log.node == maker.node => {
+            access::check_district(&service.centre, maker.district).map_err(ServiceError::conflict)?;
             let note = HistoryCommand::NoteLostNode(maker.node, maker.district, maker.signing_key);
             service
                 .propose(caller, Command::Subject(SubjectCommand::Histories(note)))

@@ -10,7 +10,10 @@ use std::{
     path::Path,
 };
 
-use portal_format::{ExamFile, FileName, signed_file::FILE_BYTES_MAX};
+use portal_format::{
+    ExamFile, FileName,
+    signed_file::{FILE_BYTES_MAX, Revision},
+};
 use protocol::time::Instant;
 use store::whole_file;
 
@@ -131,11 +134,8 @@ impl Library {
             return Ok(());
         };
         let (lineage, catalogue) = (new.lineage()?, self.catalogue());
-        let held = catalogue
-            .exams
-            .get(exam)
-            .and_then(|one| one.codes.as_ref()?.lineage().ok());
-        if lineage.is_empty() || held.is_some_and(|held| lineage.starts_with(&held)) {
+        let held = catalogue.exams.get(exam);
+        if lineage.is_empty() || held.is_some_and(|held| continues(&lineage, held)) {
             return Ok(());
         }
         for other in self.versions()?.keys() {
@@ -210,6 +210,24 @@ fn fits(new: &Opened, exam: &Exam, now: Instant) -> Result<(), InstallError> {
             lost.map_or(Ok(()), |number| Err(InstallError::TakesBack(number)))
         }
         Opened::Board(..) | Opened::Codes(_) | Opened::Marks(_) => Ok(()),
+    }
+}
+
+/// Whether new codes with this lineage belong to the stored test.
+fn continues(lineage: &[Revision], held: &Exam) -> bool {
+    let Some(codes) = &held.codes else { return false };
+    match codes.lineage() {
+        // Version 0.8.0 sent no lineage. But a test's files are never older than its closing, and a publication's
+        // revision never changes.
+        Ok(own) if own.is_empty() => {
+            let mut publications = held.publications.values();
+            lineage
+                .first()
+                .is_some_and(|closed| *closed <= codes.file().revision())
+                && publications.all(|one| lineage.contains(&one.file().revision()))
+        }
+        Ok(own) => lineage.starts_with(&own),
+        Err(_) => false,
     }
 }
 

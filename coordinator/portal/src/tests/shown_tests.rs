@@ -123,6 +123,28 @@ fn a_test_under_the_name_of_a_lost_one_shows_nothing_of_that() {
 }
 
 #[test]
+fn a_test_that_came_without_a_lineage_stays_only_if_the_new_codes_continue_it() {
+    // The stored codes have the revision 1, and their publication was made a millisecond after `START`.
+    let published = START.0 + 1;
+    for (lineage, status) in [
+        (vec![1, published], 200),
+        (vec![2, published], 401),
+        (vec![1, published + 1], 401),
+        (vec![1], 401),
+    ] {
+        let mut portal = Running::with(|_| ());
+        let publication = portal.centre.publish(Stage::Interim, START);
+        show(&mut portal, "tet", vec![publication], &head(true, None));
+        portal.centre.lineage = lineage;
+        if status != 200 {
+            portal.centre.rounds.clear();
+        }
+        show(&mut portal, "tet", Vec::new(), &head(true, Some(START)));
+        portal.as_candidate(ASHA, "GET /me/tet/sheet", b"").assert(status);
+    }
+}
+
+#[test]
 fn no_reply_has_a_hidden_rank_or_how_the_others_did() {
     let mut portal = Running::with(|_| ());
     let publication = portal.centre.publish(Stage::Interim, START);

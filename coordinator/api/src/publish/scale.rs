@@ -73,7 +73,7 @@ pub struct ScalePaper {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct PlacementCounts {
-    /// The candidates whom the exam's largest seat draw placed, in districts where it chose among all shifts.
+    /// The candidates whom the exam's first seat draw placed, in districts where it chose among all shifts.
     pub by_lot: u64,
     /// The candidates whom another seat draw placed, or for whom no draw could choose among all shifts.
     pub by_other_draws: u64,

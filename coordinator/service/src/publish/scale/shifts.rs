@@ -9,6 +9,10 @@ use state::{RoaringBitmap, State};
 /// A shift still counts as drawn by lot if at most one in this many of its candidates came to it in another way.
 const ONE_OTHER_IN: u64 = 10;
 
+/// Only an exam's first draw can be the lot. Otherwise one officer could take draws back until she likes one, or keep
+/// the wanted part of each.
+const FIRST_DRAW: u32 = 1;
+
 /// Whom the counts of a paper cover.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Counted {
@@ -28,8 +32,8 @@ pub(super) struct PaperShifts {
     members: RoaringBitmap,
     /// The candidates whom any draw placed.
     drawn: RoaringBitmap,
-    /// The candidates whom a draw placed freely, by the draw's number and their district.
-    free: BTreeMap<(u32, DistrictId), RoaringBitmap>,
+    /// The candidates whom the first draw placed freely, by their district.
+    free: BTreeMap<DistrictId, RoaringBitmap>,
 }
 
 /// An exam's shifts, by the name of their paper.
@@ -68,7 +72,9 @@ impl PaperShifts {
             self.drawn |= placement.restricted;
             for (draw, ids) in placement.by_draw {
                 self.drawn |= &ids;
-                *self.free.entry((draw, placement.district)).or_default() |= ids;
+                if draw == FIRST_DRAW {
+                    *self.free.entry(placement.district).or_default() |= ids;
+                }
             }
         }
         self.members |= match counted {
@@ -89,7 +95,7 @@ impl Shifts {
         }
         let lot = shifts.lot();
         for one in shifts.0.values_mut() {
-            let in_lot = one.free.iter().filter(|(key, _)| lot.contains(key));
+            let in_lot = one.free.iter().filter(|(district, _)| lot.contains(district));
             let by_lot = in_lot.map(|(_, ids)| ids.intersection_len(&one.members)).sum();
             let drawn = one.drawn.intersection_len(&one.members);
             one.placed = PlacementCounts {
@@ -115,28 +121,21 @@ impl Shifts {
             .collect()
     }
 
-    /// Finds the lot, as pairs of its draw's number and each district in which it chose among all shifts. Only one
-    /// draw can be the lot: whoever keeps the wanted part of each of several draws can sort the candidates.
-    fn lot(&self) -> BTreeSet<(u32, DistrictId)> {
-        let mut draws = BTreeMap::<u32, (u64, BTreeSet<_>)>::new();
-        let all: BTreeSet<_> = self
+    /// Returns the districts in which the first draw chose among all shifts.
+    fn lot(&self) -> BTreeSet<DistrictId> {
+        let mut districts: BTreeSet<_> = self
             .held()
             .flat_map(|(_, one)| one.free.keys().copied())
             .collect();
-        for key @ (draw, district) in all {
+        districts.retain(|district| {
             let sizes = self
                 .held()
-                .filter(|(_, one)| one.districts.contains(&district))
-                .map(|(_, one)| one.free.get(&key).map_or(0, RoaringBitmap::len));
-            let [least, most] = [sizes.clone().min(), sizes.clone().max()].map(Option::unwrap_or_default);
+                .filter(|(_, one)| one.districts.contains(district))
+                .map(|(_, one)| one.free.get(district).map_or(0, RoaringBitmap::len));
+            let [least, most] = [sizes.clone().min(), sizes.max()].map(Option::unwrap_or_default);
             // A draw fills a district's shifts evenly. Far from that, a shift had no seats or had another paper then.
-            if most <= 2 * least + 1 && self.held().all(|(_, one)| one.planned.contains(&district)) {
-                let (placed, places) = draws.entry(draw).or_default();
-                *placed += sizes.sum::<u64>();
-                places.insert(key);
-            }
-        }
-        let largest = draws.into_values().rev().max_by_key(|(placed, _)| *placed);
-        largest.map_or_default(|(_, places)| places)
+            most <= 2 * least + 1 && self.held().all(|(_, one)| one.planned.contains(district))
+        });
+        districts
     }
 }

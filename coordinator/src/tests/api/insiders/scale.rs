@@ -98,6 +98,9 @@ async fn a_draw_that_was_taken_back_or_kept_in_part_is_not_the_lot() {
     let first = [1, 2].map(|id| board.members_of(id));
     assert_eq!(placed(&board.scale().await), [[6, 0, 0]; 2]);
     board.post("asha", "exams/tet/unseat", json!({})).await.unwrap();
+    board.draw_seats().await;
+    assert_eq!(placed(&board.scale().await), [[0, 6, 0]; 2], "a repeated draw");
+    board.post("asha", "exams/tet/unseat", json!({})).await.unwrap();
     let same = (1..)
         .zip(&first)
         .flat_map(|(sitting, ids)| ids.iter().map(move |id| (*id, json!({ "sitting": sitting }))));

@@ -24,6 +24,7 @@ import { Stage } from "./stage.js";
  */
 
 const TICK_MS = 250;
+const LEFT_OPEN_CHECK_MS = 5000;
 
 /** @type {any} */
 const none = null;
@@ -74,6 +75,7 @@ export class App {
     // Whoever presses "Sign in" already waits for the rest.
     this.#entering = early.then(() => this.#enter());
     setInterval(() => this.#tick(), TICK_MS);
+    setInterval(() => this.visit?.endIfLeftOpen(), LEFT_OPEN_CHECK_MS);
     for (const news of ["online", "offline"]) addEventListener(news, () => this.attempt?.nudge());
     // A telephone may end a page that is not seen.
     document.addEventListener("visibilitychange", () => (document.hidden ? this.#stage.hide() : this.attempt?.nudge()));

@@ -1,7 +1,7 @@
 // What a browser has stored of a test on an earlier day opens only if a node lists it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { isLongOver, leaveUnlisted } from "../js/lobby/stored_visit.js";
+import { isLeftOpen, isLongOver, leaveUnlisted } from "../js/lobby/stored_visit.js";
 
 const HOUR_MS = 3_600_000;
 
@@ -21,6 +21,24 @@ test("a stored visit ends six hours after its sign-in and its exam's time", asyn
   const overAt = (record, ...hours) => Promise.all(hours.map((hour) => isLongOver(visit(record), hour * HOUR_MS)));
   assert.deepEqual(await overAt(undefined, -100, 6, 7), [false, false, true]);
   assert.deepEqual(await overAt(running, 11, 12), [false, true]);
+});
+
+test("an open tab ends after six hours, but the wall clock alone ends no running exam", async () => {
+  // The record was written again long after the exam's time, which ended in the second hour.
+  const record = { kept: { at: 7 * HOUR_MS, wall: 7 * HOUR_MS }, deadline: 2 * HOUR_MS };
+  const [lobby, receipt, running] = [null, { attempt: { isFrozen: true } }, { attempt: { isFrozen: false } }];
+  const cases = [
+    [receipt, 0, 7, 7, false],
+    [receipt, 0, 9, 1, true],
+    [running, 0, 9, 1, false],
+    [running, 0, 9, 9, true],
+    [lobby, 0, 9, 1, true],
+    [lobby, 4, 9, 9, false],
+  ];
+  for (const [index, [room, used, wall, monotonic, ends]] of cases.entries()) {
+    const open = { ...visit(record), room, usedAt: { wall: used * HOUR_MS, monotonic: used * HOUR_MS } };
+    assert.equal(await isLeftOpen(open, { wall: wall * HOUR_MS, monotonic: monotonic * HOUR_MS }), ends, `case ${index}`);
+  }
 });
 
 test("a sign-in does not go on with an exam that the node has not listed", async () => {

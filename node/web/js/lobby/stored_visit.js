@@ -3,6 +3,7 @@
 import { attemptKey } from "../attempt/attempt.js";
 
 /** @typedef {Pick<import("./visit.js").Visit, "storage" | "session">} Stored */
+/** @typedef {{wall: number, monotonic: number}} Clocks The readings of the device's two clocks. */
 
 /** A test's time ends before the board's day begins, and no hall opens this soon after midnight. */
 const RESUMES_WITHIN_MS = 6 * 3_600_000;
@@ -16,8 +17,22 @@ export async function isLongOver({ storage, session }, now) {
   const active = await storage.setting("active");
   const record = active && (await storage.attempt(attemptKey(session.candidate.id, active.sitting.id)));
   const { kept, deadline = 0 } = record ?? {};
-  const ends = kept ? kept.wall + Math.max(0, deadline - kept.at) : 0;
+  const ends = kept ? kept.wall + deadline - kept.at : 0;
   return now - Math.max(session.signIn?.at ?? 0, ends) > RESUMES_WITHIN_MS;
+}
+
+/** @returns {Clocks} */
+export const readClocks = () => ({ wall: Date.now(), monotonic: performance.now() });
+
+/**
+ * Whether a tab has stayed open so long that the candidate must sign in again. The wall clock goes on while a computer sleeps, but it
+ * can also be put forward, so it never ends a running exam by itself.
+ * @param {Stored & Pick<import("./visit.js").Visit, "room" | "usedAt">} visit
+ * @param {Clocks} now
+ */
+export async function isLeftOpen(visit, now) {
+  const clock = visit.room?.attempt.isFrozen === false ? "monotonic" : "wall";
+  return now[clock] - visit.usedAt[clock] > RESUMES_WITHIN_MS && isLongOver(visit, now.wall);
 }
 
 /**

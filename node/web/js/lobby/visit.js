@@ -22,7 +22,7 @@ import { openAttempt } from "./open_attempt.js";
 import { signOut } from "./sign_out.js";
 import { showSittings } from "./sittings_screen.js";
 import { afterLeaving } from "./standing.js";
-import { isLongOver, leaveUnlisted } from "./stored_visit.js";
+import { isLeftOpen, isLongOver, leaveUnlisted, readClocks } from "./stored_visit.js";
 
 /** @import {Sealed, Session, Sitting} from "./rules.js" */
 
@@ -58,6 +58,8 @@ export class Visit {
   /** Attempts that were left and still send. */
   unsent = new Unsent();
   call = new Call(this);
+  /** When the candidate came, or last left an exam. */
+  usedAt = readClocks();
   /** The start that was asked for last. */
   #start = 0;
   /** @type {HTMLElement | null} */
@@ -118,6 +120,11 @@ export class Visit {
     if (await isLongOver(this, Date.now())) return this.signedOut();
     if (!confirmed) await leaveUnlisted(this);
     return this.ask();
+  }
+
+  /** Keeps a tab that stays open overnight from showing its test on the next day. */
+  async endIfLeftOpen() {
+    if (await isLeftOpen(this, readClocks())) this.signedOut();
   }
 
   /** Asks whether it is this candidate, before anything more is shown. */
@@ -233,6 +240,7 @@ export class Visit {
     const { room } = this;
     this.room = null;
     if (!room) return;
+    this.usedAt = readClocks();
     this.unsent.finish(room.attempt);
     if (this.isOver) return;
     const { session } = this;

@@ -133,3 +133,32 @@ async fn a_make_up_that_a_correction_left_out_is_shown_with_the_answers_later() 
     ];
     assert_eq!(hold(&steps).await.breaches, BTreeMap::new());
 }
+
+/// The make-up is closed while its line is cut, so its paper is on no sheet, and its key stays sealed.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_report_keeps_a_test_whose_make_up_has_only_late_answers() {
+    use self::{
+        questions::File,
+        steps::{Closing, Examiner, MakeUpPaper, Source},
+    };
+    let file = File {
+        lacks: 1,
+        differs: 9,
+        turn: 6,
+    };
+    let steps = [
+        Step::Plan(1, Examiner::Esha, Source::Upload(file), Closing::ByHand),
+        Step::Start(1),
+        Step::HandIn(1, 54),
+        Step::TimeEnds,
+        Step::Close(1),
+        Step::MakeUp(1, 2, MakeUpPaper::Same),
+        Step::Cut,
+        Step::HandIn(2, 63),
+        Step::TimeEnds,
+        Step::Close(1),
+        Step::Heal,
+    ];
+    let term = hold(&steps).await;
+    assert_eq!((term.accepted, term.breaches), (steps.to_vec(), BTreeMap::new()));
+}

@@ -153,9 +153,10 @@ impl Choice {
 impl Chosen {
     fn new(state: &State, exam: &Exam) -> Self {
         let id = exam.id();
-        let sat = state
-            .sittings_of(exam)
-            .filter(|one| state.is_closed(one.id) && state.has_answers(one.id));
+        // A paper on the sheets has had its key opened. Answers that came only after the closing may not be on them.
+        let sat = state.sittings_of(exam).filter(|one| {
+            state.is_closed(one.id) && state.has_answers(one.id) && state.key_opened(one.paper).is_some()
+        });
         let papers: BTreeSet<_> = sat.map(|one| one.paper).collect();
         Self {
             id,

@@ -230,6 +230,13 @@ impl Test {
         }
     }
 
+    /// Returns the marks from the test's own sitting, if a make-up has been closed since.
+    pub(super) fn marks_before_make_up(&self, student: Student) -> Option<Marks> {
+        let first = self.closed().nth(1).and(self.sittings.first())?;
+        let attempt = first.attempts.get(&student)?;
+        Some(first.marks(&attempt.answers(|save| save.fate == Fate::Counts)?))
+    }
+
     /// Whether answers of this student have reached the centre, and wait for the examiner.
     pub(super) fn is_undecided(&self, student: Student) -> bool {
         let mut attempts = self.closed().filter_map(|one| one.attempts.get(&student));

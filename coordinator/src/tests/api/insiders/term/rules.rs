@@ -252,6 +252,12 @@ impl World {
                 {
                     continue;
                 }
+                // Marks that were shown stay until the examiner shows the make-up's, which her page asks her to do.
+                let earlier = marks.zip(test.marks_before_make_up(student));
+                let is_earlier = earlier.is_some_and(|(own, due)| is_sum(own.counted, due.sum(|_| true)));
+                if is_earlier && test.awaits_showing && !list.is_current {
+                    continue;
+                }
                 found.extend(judge(View::Portal, test, student, seen));
                 let topics = marks.map_or(&[][..], |own| &own.topics);
                 found.extend(judge_parts(

@@ -239,8 +239,9 @@ impl State {
                 .apply(self, &approvers.join(" and "), at, changes)
                 .map(drop);
         }
-        let left = self.tests_left_by(act);
+        let (left, officers) = (self.tests_left_by(act), self.officer_names());
         self.registry.carry_out(act, approvers, at, changes)?;
+        self.void_invitations_of_former_officers(officers, changes);
         for test in left {
             self.expose_slips(test, at, changes);
         }

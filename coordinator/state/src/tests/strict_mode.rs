@@ -1,4 +1,4 @@
-//! When strict mode turns itself on.
+//! When strict mode turns itself on, what it suspends, and which invitations stop working.
 
 use protocol::{hash::Hash, role::Role};
 
@@ -6,7 +6,10 @@ use super::{
     one_pc::{access, activate, at_level, invite},
     *,
 };
-use crate::{AccessChange, LEVEL};
+use crate::{
+    AccessChange, Act, Credentials, LEVEL, Profile, SubjectCommand,
+    access::{AccessCommand, Grant},
+};
 
 fn two_officers(level: u16) -> World {
     let mut world = at_level(level);
@@ -66,10 +69,10 @@ fn an_officer_who_was_reset_since_does_not_count() {
 #[test]
 fn an_upgrade_doubts_only_what_was_granted_before_the_officers() {
     let token = |name: &str, role, by| {
-        let profile = crate::Profile {
+        let profile = Profile {
             name: name.into(),
             roles: [role].into(),
-            ..crate::Profile::default()
+            ..Profile::default()
         };
         access(AccessChange::AddToken(profile, Hash::blake3(name.as_bytes())), by)
     };
@@ -85,4 +88,121 @@ fn an_upgrade_doubts_only_what_was_granted_before_the_officers() {
     world.apply(Command::FinishUpgrade { level: LEVEL });
     let waiting = Vec::from_iter(world.state.unconfirmed_grants().cloned());
     assert_eq!(waiting, [world.state.token_grant("early").unwrap()]);
+}
+
+fn profile(name: &str, roles: &[Role]) -> Profile {
+    Profile {
+        name: name.into(),
+        roles: roles.iter().copied().collect(),
+        ..Profile::default()
+    }
+}
+
+fn by_both(world: &mut World, officers: [&str; 2], change: &AccessChange) {
+    for by in officers {
+        world.apply(access(change.clone(), Some(by)));
+    }
+}
+
+/// The engineer has added the account `Lone`, and then two officers. Strict mode is still off.
+fn with_lone_account(roles: &[Role]) -> World {
+    let mut world = at_level(LEVEL);
+    world.apply(access(AccessChange::AddAccount(profile("Lone", roles)), None));
+    for name in ["Asha", "Bala"] {
+        world.apply(invite(name));
+        activate(&mut world, name);
+    }
+    world
+}
+
+fn make_strict(world: &mut World) {
+    by_both(world, ["Asha", "Bala"], &AccessChange::SetStrict(true));
+}
+
+fn lone(world: &World) -> Grant {
+    Grant::Account(world.state.account("Lone").unwrap().number)
+}
+
+fn confirm(world: &mut World, by: &str) {
+    let command = AccessCommand::Confirm([lone(world)].into());
+    world.apply(Command::Decide {
+        act: Act::Subject(SubjectCommand::Access(command)),
+        officer: Some(by.into()),
+    });
+}
+
+/// Returns the command that the account's present invitation allows.
+fn activation(world: &World, name: &str) -> Command {
+    Command::SetCredentials {
+        name: name.into(),
+        generation: world.state.account(name).unwrap().generation,
+        credentials: Credentials {
+            password_hash: "p".into(),
+            wrapped_totp: None,
+        },
+    }
+}
+
+#[test]
+fn a_change_by_two_officers_confirms_no_account() {
+    for first in [Role::Auditor, Role::Viewer] {
+        let mut world = with_lone_account(&[first]);
+        make_strict(&mut world);
+        let old = activation(&world, "Lone");
+        let edited = Profile {
+            phone: "555".into(),
+            ..profile("Lone", &[Role::Auditor])
+        };
+        by_both(&mut world, ["Asha", "Bala"], &AccessChange::EditAccount(edited));
+        assert!(world.state.is_suspended(&lone(&world)));
+        world.refused(old.clone());
+        for by in ["Asha", "Bala"] {
+            confirm(&mut world, by);
+        }
+        assert!(!world.state.is_suspended(&lone(&world)));
+        world.refused(old);
+        activate(&mut world, "Lone");
+    }
+}
+
+#[test]
+fn an_account_is_not_activated_while_its_confirmation_waits() {
+    for is_strict in [false, true] {
+        let mut world = with_lone_account(&[Role::Auditor]);
+        if is_strict {
+            make_strict(&mut world);
+        }
+        let old = activation(&world, "Lone");
+        for by in ["Asha", "Bala"] {
+            confirm(&mut world, by);
+            world.refused(old.clone());
+        }
+        activate(&mut world, "Lone");
+    }
+}
+
+#[test]
+fn one_further_role_suspends_the_whole_account() {
+    for (further, is_suspended) in [(Role::Viewer, false), (Role::Marker, true)] {
+        let mut world = with_lone_account(&[Role::Engineer, further]);
+        make_strict(&mut world);
+        assert_eq!(world.state.is_suspended(&lone(&world)), is_suspended);
+    }
+}
+
+#[test]
+fn a_former_officers_invitations_end_from_level_13_on() {
+    let removal = AccessChange::RemoveAccount("Bala".into());
+    let demotion = AccessChange::EditAccount(profile("Bala", &[Role::Viewer]));
+    for (level, change) in [(12, &removal), (LEVEL, &removal), (LEVEL, &demotion)] {
+        let mut world = two_officers(level);
+        let add = |name, role| AccessChange::AddAccount(profile(name, &[role]));
+        by_both(&mut world, ["Asha", "Bala"], &add("Chitra", Role::Officer));
+        activate(&mut world, "Chitra");
+        by_both(&mut world, ["Asha", "Bala"], &add("Known", Role::Auditor));
+        by_both(&mut world, ["Asha", "Chitra"], &add("Unknown", Role::Auditor));
+        by_both(&mut world, ["Asha", "Chitra"], change);
+        let is_invited = |name| world.state.account(name).unwrap().invitation.is_some();
+        assert_eq!(["Known", "Unknown"].map(is_invited), [level == 12, true]);
+    }
 }

@@ -32,9 +32,11 @@ impl State {
                 name,
                 generation,
                 credentials,
-            } => registry
-                .access
-                .set_credentials(name, *generation, credentials, changes),
+            } => {
+                self.check_activation(name, at)?;
+                let access = &mut self.registry.access;
+                access.set_credentials(name, *generation, credentials, changes)
+            }
             Command::SignIn { name, totp_step } => {
                 let outcome = registry.access.sign_in(name, *totp_step, changes)?;
                 if totp_step.is_some() {

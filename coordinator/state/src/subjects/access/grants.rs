@@ -8,7 +8,9 @@ use numbered::numbered;
 use protocol::{hash::Hash, role::Role, time::Instant};
 use serde::{Deserialize, Serialize};
 
+use super::AccessCommand;
 use crate::{
+    Invitation, SubjectCommand,
     model::{
         act::{AccessChange, Act, Profile},
         bounds::count_within,
@@ -72,7 +74,8 @@ impl State {
         Some(Grant::Token(*hash))
     }
 
-    /// Records whether one person or two officers decided on the roles that `act` has just given.
+    /// Records whether one person or two officers decided on the roles that `act` has just given. A change of an account
+    /// confirms nothing, because it keeps the invitation or password that one person may know.
     pub(crate) fn note_granted_roles(&mut self, act: &Act, approvers: &[&str], changes: &mut Changes) {
         let grant = match act {
             Act::Access(AccessChange::AddAccount(profile) | AccessChange::EditAccount(profile)) => {
@@ -85,9 +88,55 @@ impl State {
         };
         if approvers.len() < 2 {
             self.add_lone_grants(grant, changes);
-        } else {
+        } else if !matches!(grant, Some(Grant::Account(_))) {
             self.remove_lone_grants(grant, changes);
         }
+    }
+
+    /// Refuses to activate an account that is suspended, or whose confirmation has been requested. The officers confirm it
+    /// as one that nobody has taken, and the person who made it knows its invitation.
+    pub(crate) fn check_activation(&self, name: &str, at: Instant) -> Result<(), Rejection> {
+        let account = self.account(name)?;
+        let grant = Grant::Account(account.number);
+        if account.credentials.is_some() || !self.is_unconfirmed(&grant) {
+            return Ok(());
+        }
+        let confirms = |act: &Act| matches!(act, Act::Subject(SubjectCommand::Access(AccessCommand::Confirm(all))) if all.contains(&grant));
+        if self.is_strict() || self.pending_requests(at).any(|row| confirms(&row.act)) {
+            return Err(Rejection::NotPossible(format!(
+                "one person alone gave {} access; ask two officers to confirm it under People, and to give you the new invitation",
+                account.profile.name
+            )));
+        }
+        Ok(())
+    }
+
+    /// Returns the names of the present officers.
+    pub(crate) fn officer_names(&self) -> Vec<String> {
+        self.registry
+            .consent
+            .active()
+            .map(|row| row.name.clone())
+            .collect()
+    }
+
+    /// Cancels the open invitations that somebody could read who was among the officers `before` an act, and no longer is.
+    pub(crate) fn void_invitations_of_former_officers(&mut self, before: Vec<String>, changes: &mut Changes) {
+        let present = self.officer_names();
+        let former: Vec<_> = before
+            .into_iter()
+            .filter(|name| !present.contains(name))
+            .collect();
+        if former.is_empty() || self.level() < GRANTS_LEVEL {
+            return;
+        }
+        // One PC's only officer could read the invitations that name nobody.
+        let was_alone = self.is_one_pc() && !self.approves_alone();
+        let is_known = |_: &Profile, invitation: &Invitation| {
+            invitation.officers.iter().any(|name| former.contains(name))
+                || (was_alone && invitation.officers.is_empty())
+        };
+        self.registry.access.void_invitations(is_known, changes);
     }
 
     /// Records the accounts and tokens of an upgraded cluster that one person may have made. Older levels did not store
@@ -158,7 +207,7 @@ impl State {
         (by, at): (&str, Instant),
         changes: &mut Changes,
     ) -> Result<(), Rejection> {
-        let names = self.registry.consent.active().map(|row| row.name.clone());
+        let names = self.officer_names().into_iter();
         let officers: Vec<_> = names
             .filter(|name| by.starts_with(&format!("{name} and ")) || by.ends_with(&format!(" and {name}")))
             .collect();

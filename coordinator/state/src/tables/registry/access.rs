@@ -213,10 +213,20 @@ impl Access {
     /// Cancels the officers' open invitations when the two-officer rule begins. One person knew each invitation's whole
     /// code, and could otherwise act as two officers.
     pub(crate) fn void_officers_invitations(&mut self, changes: &mut Changes) {
-        let invited = self
-            .accounts
-            .values()
-            .filter(|one| one.profile.is_officer() && one.invitation.is_some());
+        self.void_invitations(|profile, _| profile.is_officer(), changes);
+    }
+
+    /// Cancels the open invitations that `is_void` selects. Their accounts then need a reset.
+    pub(crate) fn void_invitations(
+        &mut self,
+        is_void: impl Fn(&Profile, &Invitation) -> bool,
+        changes: &mut Changes,
+    ) {
+        let invited = self.accounts.values().filter(|one| {
+            one.invitation
+                .as_ref()
+                .is_some_and(|open| is_void(&one.profile, open))
+        });
         let invited: Vec<Account> = invited.cloned().collect();
         for mut account in invited {
             account.reset(None);

@@ -1,6 +1,9 @@
 //! Registers people by name alone in an exam with slips. A test takes its numbers from those that belong to tests, and
 //! keeps its list's IDs and further columns.
 
+use std::collections::BTreeMap;
+
+use exams::fold;
 use ops_api::prepare::{
     class_tests::{AddLatecomers, ListedName},
     registrations::{ImportRegistrations, RegistrationChunk, RegistrationEntry},
@@ -63,10 +66,7 @@ fn latecomers(
     let (people, doubts) = reader(state, caller, exam).read(names)?;
     let mut known = people.iter().filter_map(|one| Some((one, one.number?)));
     if let Some((one, number)) = known.find(|(_, number)| state.registered(exam.id(), *number).is_some()) {
-        return Err(ServiceError::conflict(format!(
-            "the ID {} is that of candidate {number}, who is in this test already; print their slip, or give another ID",
-            one.row.id
-        )));
+        return Err(id_is_taken(one, number));
     }
     match doubts.iter().find(|doubt| doubt.keeps.is_none()) {
         Some(doubt) => Err(ServiceError::conflict(format!(
@@ -75,6 +75,33 @@ fn latecomers(
         ))),
         None => Ok(people),
     }
+}
+
+fn id_is_taken(person: &Person, holder: CandidateId) -> ServiceError {
+    ServiceError::conflict(format!(
+        "the ID {} is that of candidate {holder}, who is in this test already; print their slip, or give another ID",
+        person.row.id
+    ))
+}
+
+/// Refuses an ID that somebody else has in `exam`. The owner's index of IDs does not show that, because a colleague's
+/// latecomer gets a new number if only the owner's other tests have the ID.
+fn check_ids_are_free(state: &State, exam: ExamId, people: &[Person]) -> Result<(), ServiceError> {
+    let held: BTreeMap<_, _> = state
+        .registered_after(exam, CandidateId(0))
+        .filter(|id| {
+            state
+                .registered(exam, *id)
+                .is_some_and(|row| row.removed.is_none())
+        })
+        .filter_map(|id| Some((fold(&state.list_row(exam, id)?.id), id)))
+        .collect();
+    for one in people.iter().filter(|one| !one.row.id.is_empty()) {
+        if let Some(holder) = held.get(&fold(&one.row.id)).filter(|id| Some(**id) != one.number) {
+            return Err(id_is_taken(one, *holder));
+        }
+    }
+    Ok(())
 }
 
 impl Handler for RegisterAgain {
@@ -125,6 +152,9 @@ pub(crate) async fn register(
     people: Vec<Person>,
 ) -> Result<Vec<CandidateId>, ServiceError> {
     let since = use_slips(service, caller, exam, people.len()).await?;
+    service
+        .centre
+        .read(|state| check_ids_are_free(state, exam.id(), &people))?;
     let (district, offered) = service.centre.read(|state| {
         let district = state.test(exam.id()).map(|test| test.district);
         (district, super::counts(state, exam, service.now()).electives)

@@ -181,3 +181,22 @@ async fn a_colleague_holds_a_make_up_but_puts_no_question_into_the_test() {
     board.post(FARID, &path, body).await.unwrap();
     board.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_colleagues_latecomer_has_an_id_only_once_in_a_test() {
+    let board = Board::with_examiners().await;
+    let hidden = class(&board).await;
+    let mut body = Board::test_body("Shared", &board.seal(ESHA, QUIZ).await);
+    body["opens"] = json!(Board::now() + DAY_MS);
+    let shared = board.hold_with(ESHA, body).await;
+    set_colleagues(&board, &shared, &[FARID]).await;
+    let path = shared.path("latecomers");
+    let late = |id: &str, name: &str| json!([{ "id": id, "person": { "name": name } }]);
+    let added = board.post(FARID, &path, late("S1", "Wrong Guess")).await.unwrap();
+    assert_ne!(added, json!([hidden.people[0]]));
+    for who in [FARID, ESHA] {
+        let second = board.post(who, &path, late("s1", "Gita Gore")).await;
+        refused(second, "in this test already");
+    }
+    board.stop().await;
+}

@@ -63,9 +63,14 @@ pub fn read_code(catalogue: &Catalogue, code: Code) -> Result<(Order, SittingAme
         .values()
         .find_map(|sitting| Some((sitting, code.verify(&key, sitting)?)));
     let (sitting, order) = found.ok_or(CodeRefusal::Wrong)?;
-    if matches!(order, Order::Reserve(reserve) if catalogue.original_of(reserve) != sitting.id) {
-        return Err(CodeRefusal::NoReserve);
-    }
+    let order = if let Order::Reserve(digits) = order {
+        // A code has only the last five digits of the reserve's number, which is longer after a restore.
+        let mut ids = catalogue.sittings.values().map(|one| one.id);
+        let reserve = ids.rfind(|id| id.0 % 100_000 == digits.0 && catalogue.original_of(*id) == sitting.id);
+        Order::Reserve(reserve.ok_or(CodeRefusal::NoReserve)?)
+    } else {
+        order
+    };
     Ok((
         order,
         SittingAmendment {
@@ -151,4 +156,48 @@ fn due(catalogue: &Catalogue, state: &AttemptState, now: Instant) -> Vec<Event> 
         candidate.map_or(0, |one| one.extra_permille),
         now,
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use protocol::{
+        amendment::Replacement,
+        hash::Hash,
+        ids::{PaperId, PaperRef, PaperVersion, SittingId},
+        sitting::Sitting,
+    };
+
+    use super::*;
+
+    #[test]
+    fn five_digits_select_a_reserve_that_was_planned_after_a_restore() {
+        let sitting = |id| Sitting {
+            id,
+            title: String::new(),
+            paper: PaperRef {
+                paper: PaperId(1),
+                version: PaperVersion(1),
+            },
+            opens: Instant(0),
+            closes: Instant(1),
+            duration_ms: 1,
+            districts: Vec::new(),
+            batch: String::new(),
+            order_secret: Hash::ZERO,
+        };
+        let (original, reserve) = (SittingId(5), SittingId(31_536_001));
+        let mut catalogue = Catalogue::default();
+        let all = [original, reserve, SittingId(31_636_001)];
+        catalogue.sittings.extend(all.map(|id| (id, sitting(id))));
+        catalogue
+            .replacements
+            .insert(reserve, Replacement::Reserve { original });
+        catalogue.telephone_key = Some(Hash::ZERO);
+        let read = |digits| {
+            let code = Code::new(&Hash::ZERO, &sitting(original), Order::Reserve(SittingId(digits)));
+            read_code(&catalogue, code.unwrap()).map(|(_, change)| change.amendment.reserve)
+        };
+        assert_eq!(read(36_001).ok(), Some(Some(reserve)));
+        assert!(matches!(read(36_002), Err(CodeRefusal::NoReserve)));
+    }
 }

@@ -5,7 +5,7 @@ use protocol::{
     checkpoint::PublicKey,
     exam::ExamId,
     history::{History, HistoryId, REPLACED_MAX},
-    ids::{CoordinatorId, DistrictId, NodeId},
+    ids::{CoordinatorId, DistrictId, NodeId, SittingId},
     time::Instant,
 };
 use serde::{Deserialize, Serialize};
@@ -21,6 +21,7 @@ use crate::{
     state::State,
     storage::{any_table::tables, table::Table},
     subjects::results::VERSIONS_MAX,
+    tables::attempt::PackedAttempt,
 };
 
 /// The cluster's feature level from which histories are recorded.
@@ -107,6 +108,28 @@ impl State {
         (self.history_began().0 / 1000 - SKIPPING_EPOCH_SECONDS).clamp(0, SKIPPED_MAX) as u32
     }
 
+    /// Skips the numbers that a lost history may have given to sittings, whose answers would count in a new sitting of
+    /// that number. Papers are not skipped, because a lost sitting is taken back with its paper's old number.
+    pub(crate) fn skip_lost_sitting_numbers(&mut self, changes: &mut Changes) {
+        let skipped = SittingId(self.first_number_of_history());
+        if self.registry.counters().sitting < skipped {
+            self.registry
+                .count(changes, |counters| counters.sitting = skipped);
+        }
+    }
+
+    /// Returns the sittings that have answers from `node`, although the centre has no plan of them, not even a lost one.
+    pub fn unknown_sittings(&self, node: NodeId) -> impl Iterator<Item = SittingId> {
+        let unknown = self.attempts.loaded();
+        let unknown = unknown.filter(|id| !id.is_drill() && !self.has_number(*id));
+        unknown.filter(move |id| {
+            let attempts = self.attempts.of(*id).into_iter().flat_map(|all| all.values());
+            attempts
+                .flat_map(PackedAttempt::answers)
+                .any(|(by, _)| by == node)
+        })
+    }
+
     /// Returns the id of [`Self::history`].
     pub fn history_id(&self) -> HistoryId {
         let current = self.subjects.histories.current.get(&());
@@ -180,6 +203,7 @@ impl Rules for HistoryCommand {
             }
         };
         state.subjects.histories.current.put(changes, (), history.clone());
+        state.skip_lost_sitting_numbers(changes);
         Ok(Outcome::Done)
     }
 

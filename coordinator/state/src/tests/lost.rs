@@ -1,8 +1,13 @@
 //! A centre that was put back from an older copy.
 
-use protocol::{ids::SittingId, sitting::Sitting};
+use protocol::{
+    history::{History, HistoryId},
+    ids::SittingId,
+    sitting::Sitting,
+};
 
 use super::*;
+use crate::{SubjectCommand, histories::HistoryCommand};
 
 fn lost(id: u32, opens: i64) -> Sitting {
     let new = NewSitting {
@@ -82,4 +87,50 @@ fn what_nodes_say_of_lost_sittings_changes_nothing_else() {
     };
     let outcome = world.state.apply(&later).outcome;
     assert_eq!(outcome, Ok(Outcome::Sitting(SittingId(2))));
+}
+
+/// Returns a centre at `level` that was restored at the start of 2027, from a backup whose last sitting is 1.
+fn restored_at(level: u16) -> World {
+    let mut world = World::ready();
+    world.apply(Command::FinishUpgrade { level });
+    let history = History::new(HistoryId(5), Instant(1_798_761_600_000));
+    let restore = HistoryCommand::Restore(CoordinatorId(1), history);
+    world.apply(Command::Subject(SubjectCommand::Histories(restore)));
+    world
+}
+
+fn plan_in_pune(world: &mut World) -> Outcome {
+    world.apply(Command::CreateSitting(sitting(vec![PUNE])))
+}
+
+#[test]
+fn answers_of_a_lost_sitting_that_nobody_reports_count_in_no_new_sitting() {
+    let (old, new) = (SittingId(2), SittingId(31_536_001));
+    let mut records = vec![started(3), answered(3, 1, 1, 1)];
+    for record in &mut records {
+        record.attempt.sitting = old;
+    }
+    let frames = chain(log(2), &[records]);
+    for is_imported_first in [true, false] {
+        let mut world = restored_at(13);
+        if is_imported_first {
+            world.deliver(&[&frames[0]]);
+        }
+        assert_eq!(plan_in_pune(&mut world), Outcome::Sitting(new));
+        world.deliver(&[&frames[0]]);
+        assert!(!world.state.holds_attempts(new));
+        let unknown = |world: &World, node| Vec::from_iter(world.state.unknown_sittings(NodeId(node)));
+        assert_eq!([unknown(&world, 1), unknown(&world, 2)], [vec![], vec![old]]);
+        world.apply(note(vec![lost(2, 50_000)]));
+        assert_eq!(world.apply(take_back(2)), Outcome::Sitting(old));
+        assert!(unknown(&world, 2).is_empty());
+    }
+}
+
+#[test]
+fn a_restore_below_level_13_skips_sitting_numbers_only_at_the_upgrade() {
+    let mut world = restored_at(12);
+    assert_eq!(plan_in_pune(&mut world), Outcome::Sitting(SittingId(2)));
+    world.apply(Command::FinishUpgrade { level: 13 });
+    assert_eq!(plan_in_pune(&mut world), Outcome::Sitting(SittingId(31_536_001)));
 }

@@ -32,7 +32,7 @@ impl Handler for ListCodes {
                         venue: state.venue_name(site).map(str::to_owned),
                         connected,
                         change: order.to_string(),
-                        code: Code::new(&key, original, order)?.to_string(),
+                        code: Code::new(&key, original, shortened(order))?.to_string(),
                     })
                 }));
             }
@@ -43,4 +43,12 @@ impl Handler for ListCodes {
             Ok(codes)
         })
     }
+}
+
+/// Cuts a reserve's number to the last five digits, which is all that a code holds. The node completes it.
+fn shortened(mut order: Order) -> Order {
+    if let Order::Reserve(reserve) = &mut order {
+        reserve.0 %= 100_000;
+    }
+    order
 }

@@ -44,6 +44,14 @@ impl Handler for FinishLogImport {
         let mut finished = FinishedImport::default();
         for (node, sections) in by_node {
             confirm(&service, &caller, (node, &sections), &mut finished).await?;
+            let unknown = service
+                .centre
+                .read(|state| Vec::from_iter(state.unknown_sittings(node)));
+            finished.warnings.extend(unknown.iter().map(|id| {
+                format!(
+                    "the file has answers of sitting {id}, which this main server does not know, so they count nowhere; keep the old disk, and see \"A sitting that the backup lacks\" in the manual's page \"Recover\""
+                )
+            }));
         }
         let centre = service.centre.clone();
         if blocking::run(move || centre.require_archive(|_| true))

@@ -66,6 +66,7 @@ impl State {
                 self.doubt_shown_tests(before, changes);
                 self.keep_older_portals(before, changes);
                 self.doubt_older_grants(before, changes);
+                self.skip_lost_sitting_numbers(changes);
                 Ok(Outcome::Done)
             }
             Command::MoveNode { node, .. } | Command::MoveSharingPrivate { node, .. } => {

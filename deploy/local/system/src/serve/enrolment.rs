@@ -62,7 +62,7 @@ async fn join(folder: &Folder, client: &Client) -> Result<()> {
             .await
     {
         say(format_args!(
-            "The former exam server {NODE} is still listed: {error:#}. Remove it in the console, under Machines."
+            "The former exam server {NODE} is still listed: {error:#}. See \"A new PC\" in the manual."
         ));
     }
     let name = free_name(&client.get("nodes").await?, NODE);

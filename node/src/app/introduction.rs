@@ -30,10 +30,14 @@ pub(super) fn start(
             // knows the node.
             let catalogue = feed.catalogue();
             let (entry, site) = (catalogue.node(node).cloned(), catalogue.site.clone());
+            let district_name = catalogue.district.as_ref().map(|one| one.name.clone());
             drop(catalogue);
-            if let Some(entry) = entry {
-                let word = word.clone();
-                let introduction = Introduction { entry, word };
+            if let Some((entry, district_name)) = entry.zip(district_name) {
+                let introduction = Introduction {
+                    entry,
+                    word: word.clone(),
+                    district_name,
+                };
                 if let Err(error) = introduce(&connection, introduction, site).await {
                     tracing::debug!(%error, "the introduction did not get through");
                 }

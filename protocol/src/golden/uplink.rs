@@ -39,6 +39,7 @@ fn entry() -> Box<FeedEntry> {
     Box::new(FeedEntry { revision, document })
 }
 
+/// The district's name was added in link version 17.
 fn introduction() -> centre::Introduction {
     centre::Introduction {
         entry: NodeEntry {
@@ -50,6 +51,7 @@ fn introduction() -> centre::Introduction {
             signing_key: [2; 32],
         },
         word: word(),
+        district_name: "Pune".into(),
     }
 }
 
@@ -57,7 +59,7 @@ fn of_sites() -> Vec<(&'static str, centre::Open)> {
     vec![
         (
             "0c050670756e652d31060e3132372e302e302e313a373431311668747470733a2f2f3132372e302e302e313a383434 \
-             33 02x32 01x32 0506 02x32 40 03x64 010105 0176 03x32",
+             33 02x32 01x32 0506 02x32 40 03x64 0450756e65 010105 0176 03x32",
             centre::Open::IntroduceAt(Box::new((introduction(), super::feed::site()))),
         ),
         (
@@ -134,7 +136,7 @@ fn streams_to_the_centre() {
         ("050101fb2c 01x9", centre::Open::Follow(vec![held])),
         (
             "06050670756e652d31060e3132372e302e302e313a373431311668747470733a2f2f3132372e302e302e313a383434 \
-             33 02x32 01x32 0506 02x32 40 03x64",
+             33 02x32 01x32 0506 02x32 40 03x64 0450756e65",
             centre::Open::Introduce(Box::new(introduction())),
         ),
         (

@@ -119,6 +119,8 @@ pub struct Introduction {
     pub entry: NodeEntry,
     /// The endorsement that the node received from the cluster when it joined.
     pub word: SignedEndorsement,
+    /// The name of the node's district. A restored centre may have given that district's id to another one.
+    pub district_name: String,
 }
 
 /// A message from the node on an [`Open::Ship`] stream.

@@ -16,7 +16,7 @@ use state::{Command, State, SubjectCommand, sites::SiteCommand};
 use tokio::time::{Instant, timeout_at};
 
 use super::{Gateway, access};
-use crate::keys::evidence;
+use crate::{keys::evidence, raft::Centre};
 
 /// The timeout for the node's introduction. The node sends it first, but another stream may overtake it and take
 /// several seconds at 16 kbit/s.
@@ -53,7 +53,7 @@ impl Gateway {
                 other => waiting.push((other, stream)),
             }
         };
-        let district = introduction.word.endorsement.district;
+        let of_district = check_district(centre, &introduction);
         match self.register_again(node, introduction, site).await {
             Ok(()) => {
                 tracing::warn!(%node, "a node was taken back that joined after the copy from which the centre was put back");
@@ -62,7 +62,7 @@ impl Gateway {
             Err(why) => {
                 tracing::warn!(%node, why, "a node that is not registered cannot be taken back");
                 // The caller's advice to join again is wrong for this node, which is taken back once its district exists.
-                if let Err(remedy) = access::check_district(centre, district) {
+                if let Err(remedy) = of_district {
                     connection.close(&remedy);
                 }
                 None
@@ -81,12 +81,12 @@ impl Gateway {
         let inner = &self.inner;
         let keys = evidence::keys(&inner.centre, &inner.cluster_key).await;
         let keys = keys.map_err(|error| error.to_string())?;
-        let word = introduction.word;
+        let word = &introduction.word;
         word.check(&keys.public).map_err(|fault| fault.to_string())?;
         if word.endorsement.node != node {
             return Err("it shows another node's word".to_owned());
         }
-        access::check_district(&inner.centre, word.endorsement.district)?;
+        check_district(&inner.centre, &introduction)?;
         let entry = NodeEntry {
             id: node,
             district: word.endorsement.district,
@@ -103,6 +103,24 @@ impl Gateway {
         let known = tokio::time::timeout(KNOWN_WITHIN, known).await;
         known.map_err(|_| "this coordinator lags behind".to_owned())
     }
+}
+
+/// Checks that the node's district id still means the same district. Otherwise the node would get another district's
+/// candidates and papers. The error names the remedy, and fits into the reason for closing a link.
+fn check_district(centre: &Centre, introduction: &Introduction) -> Result<(), String> {
+    let id = introduction.word.endorsement.district;
+    access::check_district(centre, id)?;
+    let wanted = introduction.district_name.to_lowercase();
+    let is_same = centre.read(|state| {
+        let name = state.district(id).map(|row| &row.name);
+        let mut names = name.into_iter().chain(state.former_district_names(id));
+        names.any(|name| name.to_lowercase() == wanted)
+    });
+    is_same.ok_or_else(|| {
+        format!(
+            "district number {id} has another name at the main server than at this exam server; if it was renamed, rename it again, and otherwise import this server's log and join it anew"
+        )
+    })
 }
 
 /// Builds the command that re-registers a node, or says why it is refused.

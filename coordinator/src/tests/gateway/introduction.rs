@@ -71,6 +71,7 @@ async fn only_the_clusters_own_word_takes_a_node_back() {
         word: evidence::endorse(&keys, &key, (NodeId(node), PUNE), [7; 32])
             .unwrap()
             .endorsement,
+        district_name: "Pune".into(),
     };
     // Its export was imported before it had a line again. That must not shut it out.
     let node = NodeId(40);
@@ -130,12 +131,21 @@ async fn a_node_waits_for_its_lost_district(cluster: &Cluster, entry: NodeEntry)
     let introduction = Introduction {
         entry,
         word: endorsed.endorsement,
+        district_name: "Nashik".into(),
     };
     let refused = gateway.register_again(node, introduction.clone(), None).await;
     let remedy = refused.unwrap_err();
     // A link's reason for closing has at most 200 bytes, and a district's number up to three digits.
     assert!(remedy.contains("number 2,") && remedy.len() <= 198, "{remedy}");
-    assert_eq!(cluster.ctl(&["district", "add", "Nashik"]).await, 0);
+    // Another district gets the number, and the node must not get its candidates.
+    assert_eq!(cluster.ctl(&["district", "add", "Satara"]).await, 0);
+    let refused = gateway.register_again(node, introduction.clone(), None).await;
+    let remedy = refused.unwrap_err();
+    assert!(remedy.contains("another name") && remedy.len() <= 198, "{remedy}");
+    assert_eq!(access::district_of(centre, node), None);
+    for names in [["Satara", "NASHIK"], ["Nashik", "Nasik"]] {
+        assert_eq!(cluster.ctl(&["district", "rename", names[0], names[1]]).await, 0);
+    }
     gateway.register_again(node, introduction, None).await.unwrap();
     assert_eq!(access::district_of(centre, node), Some(nashik));
 }

@@ -95,6 +95,8 @@ pub(crate) struct Caches {
     pub(crate) numbering_paper: tokio::sync::Mutex<()>,
     /// Locked while a class test is created, so that a repeated request waits for the first and finds its work done.
     pub(crate) creating_test: tokio::sync::Mutex<()>,
+    /// Locked from the check of a class list's IDs until its people are registered, so that no ID is registered twice.
+    pub(crate) registering_class: tokio::sync::Mutex<()>,
     /// Locked while a bank's file is compared and sealed, so that a repeated request finds the first one's bank.
     pub(crate) saving_bank: tokio::sync::Mutex<()>,
     /// Locked from the proposal of a draw until its number is known.

@@ -151,6 +151,7 @@ pub(crate) async fn register(
     exam: &Exam,
     people: Vec<Person>,
 ) -> Result<Vec<CandidateId>, ServiceError> {
+    let _turn = service.caches.registering_class.lock().await;
     let since = use_slips(service, caller, exam, people.len()).await?;
     service
         .centre

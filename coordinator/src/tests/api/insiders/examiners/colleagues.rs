@@ -198,5 +198,8 @@ async fn a_colleagues_latecomer_has_an_id_only_once_in_a_test() {
         let second = board.post(who, &path, late("s1", "Gita Gore")).await;
         refused(second, "in this test already");
     }
+    let at_once = [FARID, ESHA].map(|who| board.post(who, &path, late("R1", "Ravi Rane")));
+    let replies = futures::future::join_all(at_once).await;
+    assert_eq!(replies.iter().filter(|reply| reply.is_ok()).count(), 1);
     board.stop().await;
 }

@@ -199,7 +199,7 @@ impl State {
             Act::Subject(SubjectCommand::Results(command)) => command.describe(self),
             Act::Subject(SubjectCommand::Shifts(command)) => command.describe(self),
             Act::Subject(command) => format!("{act}: {}", command.rules().describe(self)),
-            _ => self.registry.describe(act),
+            _ => self.registry.describe(act) + &self.describe_revoked_tokens(act),
         }
     }
 
@@ -241,7 +241,7 @@ impl State {
         }
         let (left, officers) = (self.tests_left_by(act), self.officer_names());
         self.registry.carry_out(act, approvers, at, changes)?;
-        self.void_invitations_of_former_officers(officers, changes);
+        self.end_known_secrets(act, approvers, &officers, changes);
         for test in left {
             self.expose_slips(test, at, changes);
         }

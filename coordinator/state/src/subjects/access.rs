@@ -3,12 +3,13 @@
 //!
 //! A **place** is a keyed hash of a network address. The service computes it, and also verifies the secrets.
 
+mod departures;
 mod grants;
 
 use std::collections::BTreeSet;
 
 use numbered::numbered;
-use protocol::time::Instant;
+use protocol::{hash::Hash, time::Instant};
 use serde::{Deserialize, Serialize};
 
 pub use self::grants::{GRANTS_AT_ONCE_MAX, Grant};
@@ -125,6 +126,8 @@ tables! {
         proven_officers: Table<(), Vec<u64>> = Table::new(96_u8),
         /// What one person granted alone, and two officers have not confirmed.
         lone_grants: Table<(), BTreeSet<Grant>> = Table::new(168_u8),
+        /// The officer who asked for each named token, and so has seen its secret. Tokens from before level 13 have no row.
+        token_makers: Table<Hash, String> = Table::new(169_u8),
     }
 }
 

@@ -191,18 +191,36 @@ fn one_further_role_suspends_the_whole_account() {
 }
 
 #[test]
-fn a_former_officers_invitations_end_from_level_13_on() {
+fn what_an_officer_knows_ends_with_her_access_from_level_13_on() {
     let removal = AccessChange::RemoveAccount("Bala".into());
     let demotion = AccessChange::EditAccount(profile("Bala", &[Role::Viewer]));
-    for (level, change) in [(12, &removal), (LEVEL, &removal), (LEVEL, &demotion)] {
+    let reset = AccessChange::ResetAccount("Bala".into());
+    for (level, change) in [
+        (12, &removal),
+        (LEVEL, &removal),
+        (LEVEL, &demotion),
+        (LEVEL, &reset),
+    ] {
         let mut world = two_officers(level);
         let add = |name, role| AccessChange::AddAccount(profile(name, &[role]));
+        let token = |name: &str| {
+            AccessChange::AddToken(profile(name, &[Role::Auditor]), Hash::blake3(name.as_bytes()))
+        };
         by_both(&mut world, ["Asha", "Bala"], &add("Chitra", Role::Officer));
         activate(&mut world, "Chitra");
         by_both(&mut world, ["Asha", "Bala"], &add("Known", Role::Auditor));
         by_both(&mut world, ["Asha", "Chitra"], &add("Unknown", Role::Auditor));
+        by_both(&mut world, ["Bala", "Asha"], &token("made"));
+        by_both(&mut world, ["Asha", "Bala"], &token("approved"));
+        let revokes = level == LEVEL && *change != reset;
+        let description = world.state.describe(&Act::Access(change.clone()));
+        assert_eq!(description.ends_with("this officer made (made)"), revokes);
+
         by_both(&mut world, ["Asha", "Chitra"], change);
         let is_invited = |name| world.state.account(name).unwrap().invitation.is_some();
         assert_eq!(["Known", "Unknown"].map(is_invited), [level == 12, true]);
+        assert!(*change != reset || is_invited("Bala"));
+        let works = |name| world.state.token_grant(name).is_some();
+        assert_eq!(["made", "approved"].map(works), [!revokes, true]);
     }
 }

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use super::AccessCommand;
 use crate::{
-    Invitation, SubjectCommand,
+    SubjectCommand,
     model::{
         act::{AccessChange, Act, Profile},
         bounds::count_within,
@@ -118,25 +118,6 @@ impl State {
             .active()
             .map(|row| row.name.clone())
             .collect()
-    }
-
-    /// Cancels the open invitations that somebody could read who was among the officers `before` an act, and no longer is.
-    pub(crate) fn void_invitations_of_former_officers(&mut self, before: Vec<String>, changes: &mut Changes) {
-        let present = self.officer_names();
-        let former: Vec<_> = before
-            .into_iter()
-            .filter(|name| !present.contains(name))
-            .collect();
-        if former.is_empty() || self.level() < GRANTS_LEVEL {
-            return;
-        }
-        // One PC's only officer could read the invitations that name nobody.
-        let was_alone = self.is_one_pc() && !self.approves_alone();
-        let is_known = |_: &Profile, invitation: &Invitation| {
-            invitation.officers.iter().any(|name| former.contains(name))
-                || (was_alone && invitation.officers.is_empty())
-        };
-        self.registry.access.void_invitations(is_known, changes);
     }
 
     /// Records the accounts and tokens of an upgraded cluster that one person may have made. Older levels did not store

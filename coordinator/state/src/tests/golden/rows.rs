@@ -200,6 +200,7 @@ const OTHER_ROWS: &[&str] = &[
     // A portal from before the approvals, and what one person granted alone.
     "a7, 01 01 0175",
     "a8, 01 03 0001 01 07x32 020175",
+    "a9 07x32, 01 0141",
     // A venue's reopenings.
     "7c 0001 00x7 03, 01 05 00",
     // What is retired in a district.

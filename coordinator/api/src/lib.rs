@@ -24,6 +24,7 @@ mod parameter;
 mod permission;
 pub mod prepare;
 mod problem;
+pub mod programmes;
 pub mod publish;
 pub mod tables;
 

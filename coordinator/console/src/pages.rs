@@ -10,4 +10,5 @@ mod labels;
 pub(crate) mod machines;
 pub(crate) mod mark;
 pub(crate) mod prepare;
+pub(crate) mod programmes;
 pub(crate) mod publish;

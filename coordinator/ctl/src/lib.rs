@@ -21,6 +21,7 @@ mod machines;
 mod mark;
 mod output;
 mod prepare;
+mod programmes;
 mod publish;
 mod table_file;
 mod times;

@@ -26,6 +26,7 @@ mod lookup;
 mod machines;
 pub mod mark;
 mod prepare;
+mod programmes;
 mod publish;
 pub mod query;
 mod verdicts;

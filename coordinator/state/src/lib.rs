@@ -81,8 +81,9 @@ pub use storage::{
 pub use subjects::{
     access, banks, cases, class_lists, closings, countersigned, debarments, deliveries, departures,
     differences, exam, examiners, hall_codes, held_marks, histories, incidents, irregularities, joint_draws,
-    keys, lan, languages, locks, occupancy, officer_resets, one_pc, places, plans, portal, results,
-    retirement, rulings, shares, shifts, shown_marks, sites, slips, test_banks, venues, zone,
+    keys, lan, languages, locks, occupancy, officer_resets, one_pc, places, plans, portal, programme_lists,
+    programmes, results, retirement, rounds, rulings, shares, shifts, shown_marks, sites, slips, test_banks,
+    venues, zone,
 };
 pub use tables::{
     cohorts::{Cohort, Group},
@@ -254,6 +255,9 @@ storage::any_table::tables! {
         held_marks: held_marks::HeldMarks = held_marks::HeldMarks::new(),
         rulings: rulings::Rulings = rulings::Rulings::new(),
         officer_resets: officer_resets::OfficerResets = officer_resets::OfficerResets::new(),
+        programmes: programmes::Programmes = programmes::Programmes::new(),
+        programme_lists: programme_lists::ProgrammeLists = programme_lists::ProgrammeLists::new(),
+        rounds: rounds::Rounds = rounds::Rounds::new(),
     }
 }
 

@@ -16,8 +16,15 @@ use crate::source::{Path, Source};
 const STEPS_MAX: usize = 8;
 
 /// The folders by which the centre's crates sort their subjects. A module of such a name is a group only if its own file names no path.
-const GROUPS: [&str; 7] = [
-    "prepare", "exam_day", "close", "mark", "publish", "access", "machines",
+const GROUPS: [&str; 8] = [
+    "prepare",
+    "exam_day",
+    "close",
+    "mark",
+    "publish",
+    "access",
+    "machines",
+    "programmes",
 ];
 
 /// The modules of one crate by their paths; the root's is empty.

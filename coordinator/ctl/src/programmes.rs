@@ -1,0 +1,1 @@
+//! Programmes: owners of tests that are no person, with their lists, rounds and certificates.

@@ -32,7 +32,13 @@ const SKIPPING_LEVEL: u16 = 13;
 /// The start of 2026, in seconds since 1970.
 const SKIPPING_EPOCH_SECONDS: i64 = 1_767_225_600;
 /// Keeps a clock that is far ahead from using up the numbers.
-const SKIPPED_MAX: i64 = 2_000_000_000;
+const SKIPPED_MAX: u32 = 2_000_000_000;
+/// More numbers than a centre gives out between a backup and its loss.
+const LOST_NUMBERS_MAX: u32 = 1_000_000;
+/// The range over which restores of one backup are spread if their clocks are of no use.
+const SPREAD: u64 = 8_000_000;
+/// Stays well below the numbers of drills.
+const DRAWN_MAX: u32 = 3_000_000_000;
 
 /// The maximum number of exams with a lost publication. Portals report those, and are not trusted to stop.
 const LOST_EXAMS_MAX: usize = 1_000;
@@ -98,23 +104,24 @@ impl State {
         current.map_or_default(|history| history.began)
     }
 
-    /// Returns the lowest number that this history may give a candidate or a node. A restored centre cannot know which
-    /// numbers were given out after its backup, so it goes by the time of the restore, which rises faster than numbers
-    /// are used.
-    pub(crate) fn first_number_of_history(&self) -> u32 {
-        if self.level() < SKIPPING_LEVEL {
-            return 0;
+    /// Skips the numbers that a lost history may have given to sittings, nodes and candidates. Otherwise a lost sitting's
+    /// answers would count in a new one. Papers are not skipped, because a lost sitting is taken back with its paper's number.
+    fn skip_lost_numbers(&mut self, changes: &mut Changes) {
+        let history = self.history();
+        if self.level() < SKIPPING_LEVEL || history.id == HistoryId::default() {
+            return;
         }
-        (self.history_began().0 / 1000 - SKIPPING_EPOCH_SECONDS).clamp(0, SKIPPED_MAX) as u32
+        self.registry.count(changes, |counters| {
+            counters.sitting.0 = skipped(&history, counters.sitting.0);
+            counters.node.0 = skipped(&history, counters.node.0);
+        });
+        self.skip_candidate_numbers(|next| skipped(&history, next), changes);
     }
 
-    /// Skips the numbers that a lost history may have given to sittings, whose answers would count in a new sitting of
-    /// that number. Papers are not skipped, because a lost sitting is taken back with its paper's old number.
-    pub(crate) fn skip_lost_sitting_numbers(&mut self, changes: &mut Changes) {
-        let skipped = SittingId(self.first_number_of_history());
-        if self.registry.counters().sitting < skipped {
-            self.registry
-                .count(changes, |counters| counters.sitting = skipped);
+    /// Skips the numbers of a history that began below the level that does so. `before` is the level before the upgrade.
+    pub(crate) fn skip_numbers_of_older_restore(&mut self, before: u16, changes: &mut Changes) {
+        if before < SKIPPING_LEVEL {
+            self.skip_lost_numbers(changes);
         }
     }
 
@@ -135,6 +142,20 @@ impl State {
         let current = self.subjects.histories.current.get(&());
         current.map_or_default(|history| history.id)
     }
+}
+
+/// Returns where a counter goes on in a new history. A restored centre cannot know which numbers were given out after its
+/// backup, so it goes by the second of the restore, which rises faster than numbers are used. If that is not well beyond the
+/// counter, the clock may be behind, and the history's random id chooses a number that is.
+fn skipped(history: &History, counter: u32) -> u32 {
+    let second = history.began.0 / 1000 - SKIPPING_EPOCH_SECONDS;
+    let second = second.clamp(0, SKIPPED_MAX.into()) as u32;
+    let beyond = counter.saturating_add(LOST_NUMBERS_MAX);
+    if second >= beyond {
+        return second;
+    }
+    let drawn = beyond.saturating_add((history.id.0 % SPREAD) as u32);
+    drawn.min(DRAWN_MAX).max(counter)
 }
 
 impl Rules for HistoryCommand {
@@ -203,7 +224,7 @@ impl Rules for HistoryCommand {
             }
         };
         state.subjects.histories.current.put(changes, (), history.clone());
-        state.skip_lost_sitting_numbers(changes);
+        state.skip_lost_numbers(changes);
         Ok(Outcome::Done)
     }
 

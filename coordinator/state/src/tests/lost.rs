@@ -134,3 +134,17 @@ fn a_restore_below_level_13_skips_sitting_numbers_only_at_the_upgrade() {
     world.apply(Command::FinishUpgrade { level: 13 });
     assert_eq!(plan_in_pune(&mut world), Outcome::Sitting(SittingId(31_536_001)));
 }
+
+#[test]
+fn a_restore_with_a_clock_that_is_behind_gives_out_no_lost_number() {
+    // The second restore is from a backup of the first, whose lost sittings have the numbers from 31,536,001 on.
+    for (began, id, first) in [(0, 6, 32_536_007), (1_798_761_600_000, 70_000, 32_606_001)] {
+        let mut world = restored_at(13);
+        let restore = HistoryCommand::Restore(CoordinatorId(1), History::new(HistoryId(id), Instant(began)));
+        world.apply(Command::Subject(SubjectCommand::Histories(restore)));
+        assert_eq!(plan_in_pune(&mut world), Outcome::Sitting(SittingId(first)));
+        let reserve = SubjectCommand::Exam(crate::exam::ExamCommand::ReserveNumbers(1));
+        let reserved = world.apply(Command::Subject(reserve));
+        assert_eq!(reserved, Outcome::Numbers(protocol::ids::CandidateId(first - 1)));
+    }
+}

@@ -103,7 +103,7 @@ fn a_node_that_the_centre_forgot_is_taken_back_under_its_own_number() {
 fn a_restored_centre_gives_no_new_node_the_id_of_a_lost_one() {
     const JANUARY_2027: Instant = Instant(1_798_761_600_000);
     let subject = |command| Command::Subject(SubjectCommand::Histories(command));
-    for (level, first, district_of_lost) in [(12, 1, MUMBAI), (13, 31_536_000, PUNE)] {
+    for (level, first, district_of_lost) in [(12, 1, MUMBAI), (13, 31_536_001, PUNE)] {
         let mut world = World::empty();
         world.apply(init("Maharashtra"));
         world.apply(Command::FinishUpgrade { level });

@@ -1,7 +1,5 @@
 //! Applies the commands that set up the cluster, its districts and its machines.
 
-use protocol::ids::NodeId;
-
 use crate::{
     model::{
         command::Command,
@@ -43,11 +41,7 @@ impl State {
                 newcomer,
                 secret_hash,
                 expires,
-            } => {
-                let id_min = NodeId(self.first_number_of_history());
-                self.registry
-                    .make_join(newcomer, *secret_hash, *expires, id_min, changes)
-            }
+            } => self.registry.make_join(newcomer, *secret_hash, *expires, changes),
             Command::UseJoin { .. } | Command::Admit { .. } | Command::AdmitSharingPrivate { .. } => {
                 let shown = JoinDetails::of(command).ok_or(Rejection::Misrouted)?;
                 self.registry.use_join(&shown, &self.shared_machines(), changes)
@@ -66,7 +60,7 @@ impl State {
                 self.doubt_shown_tests(before, changes);
                 self.keep_older_portals(before, changes);
                 self.doubt_older_grants(before, changes);
-                self.skip_lost_sitting_numbers(changes);
+                self.skip_numbers_of_older_restore(before, changes);
                 Ok(Outcome::Done)
             }
             Command::MoveNode { node, .. } | Command::MoveSharingPrivate { node, .. } => {

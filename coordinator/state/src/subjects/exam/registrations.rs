@@ -279,15 +279,20 @@ impl State {
         Ok(all)
     }
 
+    fn next_number(&self) -> u32 {
+        let next = self.subjects.exams.next_number.get(&());
+        next.map_or(FIRST_NUMBER, |next| next.0)
+    }
+
+    /// Replaces the lowest candidate number that was never reserved by the one that `skip` returns for it.
+    pub(crate) fn skip_candidate_numbers(&mut self, skip: impl FnOnce(u32) -> u32, changes: &mut Changes) {
+        let next = CandidateId(skip(self.next_number()));
+        self.subjects.exams.next_number.put(changes, (), next);
+    }
+
     /// Returns the first of `count` consecutive candidate numbers that were never used or reserved.
     pub(super) fn free_numbers(&self, count: u32) -> Result<CandidateId, Rejection> {
-        let mut first = self
-            .subjects
-            .exams
-            .next_number
-            .get(&())
-            .map_or(FIRST_NUMBER, |next| next.0)
-            .max(self.first_number_of_history());
+        let mut first = self.next_number();
         loop {
             let end = first.checked_add(count).ok_or_else(|| {
                 Rejection::NotPossible(

@@ -5,12 +5,7 @@ use std::collections::BTreeSet;
 use exams::Venue;
 use numbered::numbered;
 use protocol::{
-    feed::NodeEntry,
-    gate::SittingGate,
-    hash::Hash,
-    ids::{DistrictId, NodeId},
-    site::Site,
-    time::Instant,
+    feed::NodeEntry, gate::SittingGate, hash::Hash, ids::DistrictId, site::Site, time::Instant,
     wire::join::Newcomer,
 };
 use serde::{Deserialize, Serialize};
@@ -176,9 +171,8 @@ impl State {
                 row.venue = name;
             }
         });
-        let id_min = NodeId(self.first_number_of_history());
         for one in &asked.nodes {
-            let node = Newcomer::Node(self.registry.plan_node(&one.name, site, id_min, changes)?);
+            let node = Newcomer::Node(self.registry.plan_node(&one.name, site, changes)?);
             self.registry
                 .put_join(node, one.secret_hash, asked.expires, changes);
             let names = one.host.iter().cloned().collect();

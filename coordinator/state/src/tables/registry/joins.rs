@@ -105,12 +105,11 @@ impl Registry {
         newcomer: &NewNewcomer,
         secret_hash: Hash,
         expires: Instant,
-        node_id_min: NodeId,
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
         let newcomer = match newcomer {
             NewNewcomer::NewNode { name, district } => {
-                Newcomer::Node(self.plan_node(name.trim(), (*district).into(), node_id_min, changes)?)
+                Newcomer::Node(self.plan_node(name.trim(), (*district).into(), changes)?)
             }
             NewNewcomer::NewCoordinator => Newcomer::Coordinator(self.plan_coordinator(changes)?),
         };
@@ -155,13 +154,11 @@ impl Registry {
     }
 
     /// Plans a node and returns its id. A node that was already planned and has not joined keeps its id, so that its
-    /// new token replaces the old one. A new node's id is at least `id_min`, because a lost history may have given out
-    /// lower ids.
+    /// new token replaces the old one.
     pub(crate) fn plan_node(
         &mut self,
         name: &str,
         site: Site,
-        id_min: NodeId,
         changes: &mut Changes,
     ) -> Result<NodeId, Rejection> {
         if let Some(id) = self.planned_node(name, site)? {
@@ -170,7 +167,7 @@ impl Registry {
         self.room_for_nodes(1)?;
         room("nodes", self.nodes_at(site).count(), SITE_NODES_MAX)?;
         let id = self.count(changes, |counters| {
-            counters.node = NodeId(counters.node.0 + 1).max(id_min);
+            counters.node = NodeId(counters.node.0 + 1);
             counters.node
         });
         let row = NodeRow {

@@ -1,0 +1,111 @@
+//! What each person has in a round. Certificates, repeats, a person's page and the workbook all ask here, so that they
+//! agree with each other and with the portal. Everything here blocks the thread.
+
+use std::{cmp::Ordering, collections::BTreeMap};
+
+use protocol::{exam::ExamId, ids::CandidateId};
+use state::{State, examiners::ExaminerId, rounds::RoundId};
+
+pub(crate) use crate::publish::results::standings::{Source, Standing, in_test};
+use crate::{Service, ServiceError};
+
+/// A person's standing in a round, and the test that it comes from.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct InRound {
+    /// The round, or one of its repeats.
+    pub(crate) round: RoundId,
+    pub(crate) exam: ExamId,
+    pub(crate) standing: Standing,
+}
+
+impl Standing {
+    /// Orders the better standing last: marks by their share of the maximum, and below them what may still become marks.
+    pub(crate) fn rank(self, other: Self) -> Ordering {
+        let step = |standing| match standing {
+            Self::Absent => 0,
+            Self::Awaited => 1,
+            Self::HeldBack => 2,
+            Self::Marks(_) => 3,
+        };
+        let (Self::Marks(own), Self::Marks(theirs)) = (self, other) else {
+            return step(self).cmp(&step(other));
+        };
+        let product = |total: i64, max: i64| i128::from(total) * i128::from(max.max(1));
+        product(own.total.0, theirs.max.0).cmp(&product(theirs.total.0, own.max.0))
+    }
+}
+
+/// Returns everybody in one round or one repeat. Somebody who was moved between its tests counts by the one that they sat.
+pub(crate) fn in_round(
+    service: &Service,
+    programme: ExaminerId,
+    round: RoundId,
+    source: Source,
+) -> Result<BTreeMap<CandidateId, InRound>, ServiceError> {
+    let tests = service.centre.read(|state| {
+        let all = state.tests_of_round(programme, round);
+        all.map(|exam| (round, exam)).collect()
+    });
+    best_in(service, tests, source)
+}
+
+/// Returns each person's best standing in round `number` and its repeats.
+pub(crate) fn with_repeats(
+    service: &Service,
+    programme: ExaminerId,
+    number: u16,
+    source: Source,
+) -> Result<BTreeMap<CandidateId, InRound>, ServiceError> {
+    let tests = service
+        .centre
+        .read(|state| tests_with_repeats(state, programme, number));
+    best_in(service, tests, source)
+}
+
+/// Returns the tests of round `number`, and then those of its repeats.
+pub(crate) fn tests_with_repeats(
+    state: &State,
+    programme: ExaminerId,
+    number: u16,
+) -> Vec<(RoundId, ExamId)> {
+    let own = state.rounds(programme).filter(|(id, _)| id.number == number);
+    own.flat_map(|(id, _)| state.tests_of_round(programme, id).map(move |exam| (id, exam)))
+        .collect()
+}
+
+/// Returns each person's best standing in these tests. Of two equal ones it keeps the first. Nobody awaits the marks of
+/// a cancelled round that they have not begun.
+pub(crate) fn best_in(
+    service: &Service,
+    tests: Vec<(RoundId, ExamId)>,
+    source: Source,
+) -> Result<BTreeMap<CandidateId, InRound>, ServiceError> {
+    let mut all = BTreeMap::<_, InRound>::new();
+    for (round, exam) in tests {
+        let mut own = in_test(service, exam, source)?;
+        service.centre.read(|state| {
+            let row = state
+                .programme_of(exam)
+                .and_then(|owner| state.round(owner, round));
+            if row.is_some_and(|row| row.is_cancelled) {
+                own.retain(|id, _| state.originals_in(exam).any(|one| state.has_begun(one.id, *id)));
+            }
+        });
+        for (id, standing) in own {
+            if all
+                .get(&id)
+                .is_none_or(|held| held.standing.rank(standing).is_lt())
+            {
+                all.insert(
+                    id,
+                    InRound {
+                        round,
+                        exam,
+                        standing,
+                    },
+                );
+            }
+        }
+    }
+    Ok(all)
+}

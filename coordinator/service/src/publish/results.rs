@@ -30,6 +30,7 @@ mod rules;
 mod scale;
 pub(crate) mod sheets;
 mod shown;
+pub(crate) mod standings;
 mod stored;
 mod topics;
 mod trials;

@@ -165,7 +165,7 @@ fn pack(all: &[OwnMarks], complete_at: Option<Instant>) -> Result<Vec<u8>, Servi
     packer.finish().map_err(ServiceError::fault)
 }
 
-fn unpack(shown: &MarksOnly) -> Result<Vec<OwnMarks>, ServiceError> {
+pub(super) fn unpack(shown: &MarksOnly) -> Result<Vec<OwnMarks>, ServiceError> {
     let json = std::io::BufReader::new(GzDecoder::new(shown.packed.as_slice()));
     serde_json::from_reader(json).map_err(ServiceError::fault)
 }

@@ -1,4 +1,5 @@
-//! Divides a class into batches, each with its own sitting. By default, each begins when the one before has ended.
+//! Divides a class into batches, each with its own sitting. By default, each begins when the one before has ended, and
+//! the batches of a post-test keep their times of day.
 
 use std::{collections::BTreeMap, ops::Range};
 
@@ -7,7 +8,7 @@ use ops_api::{
     prepare::class_tests::{BatchStart, NewClassTest, PlannedBatch},
     publish::class_marks::roll_order,
 };
-use protocol::{exam::ExamId, time::Instant};
+use protocol::{exam::ExamId, sitting::Sitting, time::Instant};
 use state::{State, time_in_india};
 
 use crate::{Caller, ServiceError, prepare::exams::listed_people::Person, query};
@@ -34,6 +35,8 @@ type Group = (String, Vec<usize>);
 pub(super) struct Timing {
     starts: Vec<BatchStart>,
     window_ms: i64,
+    /// When each batch of the earlier test opened and closed, by its title.
+    earlier: BTreeMap<String, Range<i64>>,
 }
 
 /// Divides the class as the request says. [`Timing::set`] gives the batches their times.
@@ -56,8 +59,8 @@ pub(super) fn divide(asked: &NewClassTest, people: &[Person]) -> Result<Vec<Plan
 }
 
 impl Timing {
-    /// Each batch is open for `window_ms`.
-    pub(super) fn new(asked: &NewClassTest, window_ms: i64) -> Self {
+    /// Each batch is open for `window_ms`. `earlier` are the sittings of the test that this one repeats.
+    pub(super) fn new(asked: &NewClassTest, window_ms: i64, earlier: &[&Sitting]) -> Self {
         let mut starts = asked.starts.clone();
         if starts.is_empty() {
             starts.push(BatchStart {
@@ -65,7 +68,25 @@ impl Timing {
                 after_seconds: None,
             });
         }
-        Self { starts, window_ms }
+        // A make-up may have its batch's title, so the oldest sitting must be inserted last.
+        let earlier = earlier.iter().rev().filter(|_| asked.batches.is_none());
+        Self {
+            starts,
+            window_ms,
+            earlier: earlier
+                .map(|one| (one.title.clone(), one.opens.0..one.closes.0))
+                .collect(),
+        }
+    }
+
+    /// Returns how long after the batch `before` the batch `own` opens. They keep their distance in the earlier test,
+    /// unless a longer paper would make them overlap.
+    fn distance_ms(&self, before: &str, own: &str) -> i64 {
+        match (self.earlier.get(before), self.earlier.get(own)) {
+            (Some(before), Some(own)) if before.contains(&own.start) => own.start - before.start,
+            (Some(before), Some(own)) => (own.start - before.start).max(self.window_ms),
+            _ => self.window_ms,
+        }
     }
 
     /// Refuses a start of these batches, given by their indices, that has passed or is far away.
@@ -95,8 +116,9 @@ impl Timing {
         (created, planned): (Instant, usize),
         now: Instant,
     ) {
-        let mut next = 0;
+        let mut before: Option<&PlannedBatch> = None;
         for (place, batch) in batches.iter_mut().enumerate() {
+            let next = before.map_or(0, |one| one.opens + self.distance_ms(&one.title, &batch.title));
             let from = |origin: Instant| {
                 let opens = self
                     .starts
@@ -111,7 +133,7 @@ impl Timing {
                 batch.opens = from(now).max(now.0);
             }
             batch.closes = batch.opens + self.window_ms;
-            next = batch.closes;
+            before = Some(batch);
         }
     }
 }
@@ -223,6 +245,7 @@ mod tests {
                 after_seconds: Some(60),
             }],
             window_ms: 1000,
+            earlier: BTreeMap::new(),
         };
         let opens = |planned, now| {
             let mut batches = vec![PlannedBatch::default(); 2];

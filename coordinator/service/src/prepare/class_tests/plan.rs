@@ -166,7 +166,9 @@ impl<'a> Planner<'a> {
         for person in &mut people {
             (person.patch.preferences, person.patch.sitting) = (Some(vec![district]), None);
         }
-        let (id, timing) = (ExamId::of(&name), Timing::new(asked, window_ms));
+        let repeated = of_people.or(of_questions).into_iter();
+        let repeated: Vec<_> = repeated.flat_map(|exam| state.sittings_of(exam)).collect();
+        let (id, timing) = (ExamId::of(&name), Timing::new(asked, window_ms, &repeated));
         let held = state
             .exam(id)
             .map_or_default(|exam| repeat::held_batches(state, exam));

@@ -37,7 +37,8 @@ pub struct NewClassTest {
     pub draw: Option<ClassDraw>,
     /// From when the first batch may start. A time within the last five minutes means now.
     pub opens: i64,
-    /// The starts of the batches, in their order. A batch that has none starts when the one before has ended.
+    /// The starts of the batches, in their order. A batch that has none starts when the one before has ended, or in a
+    /// post-test as long after it as in the earlier test.
     #[serde(default)]
     pub starts: Vec<BatchStart>,
     /// The minutes of an attempt. The default is the earlier test's, or 60.

@@ -192,7 +192,7 @@ pub(crate) struct CreateOptions {
     /// Do not ask before a file that is drawn from replaces its bank's file, even if questions go
     #[arg(long)]
     pub(super) yes: bool,
-    /// When each batch opens: now, +30m, 14:00; a batch without a time follows the one before
+    /// When each batch opens: now, +30m, 14:00; a batch without a time follows the one before, with --again as last time
     #[arg(long, value_name = "TIME", value_delimiter = ',', value_parser = times::moment, required = true)]
     pub(super) opens: Vec<Moment>,
     /// How many minutes an attempt lasts [default: 60, or as in the earlier test]

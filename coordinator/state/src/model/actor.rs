@@ -17,12 +17,28 @@ pub enum Actor<'a> {
     User(&'a str),
     /// A program with a named token.
     Token(&'a str),
+    /// An examiner who acts for a programme: her duty, her name, and the programme's short name.
+    Acting(Duty, &'a str, &'a str),
+}
+
+/// How a person acts for a programme.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Duty {
+    /// She does all that an owner of tests does.
+    Manager,
+    /// She looks after the groups for which the list names her.
+    Trainer,
 }
 
 impl<'a> Actor<'a> {
     /// Parses the stored form. Returns `None` for the operators' token and for the centre's own tasks.
     pub fn parse(by: &'a str) -> Option<Self> {
         let (prefix, name) = by.split_once(' ')?;
+        // A short name has no spaces or brackets, so the last bracket is the programme's.
+        let acting = name.strip_suffix(')').and_then(|rest| rest.rsplit_once(" ("));
+        let acting = acting.into_iter().flat_map(|(name, programme)| {
+            [Duty::Manager, Duty::Trainer].map(|duty| Self::Acting(duty, name, programme))
+        });
         [
             Self::Officer(name),
             Self::Examiner(name),
@@ -30,11 +46,16 @@ impl<'a> Actor<'a> {
             Self::Token(name),
         ]
         .into_iter()
+        .chain(acting)
         .find(|actor| actor.prefix() == prefix)
     }
 
     pub fn name(self) -> &'a str {
-        let (Self::Officer(name) | Self::Examiner(name) | Self::User(name) | Self::Token(name)) = self;
+        let (Self::Officer(name)
+        | Self::Examiner(name)
+        | Self::User(name)
+        | Self::Token(name)
+        | Self::Acting(_, name, _)) = self;
         name
     }
 
@@ -44,13 +65,19 @@ impl<'a> Actor<'a> {
             Self::Examiner(_) => "examiner",
             Self::User(_) => "user",
             Self::Token(_) => "token",
+            Self::Acting(Duty::Manager, ..) => "manager",
+            Self::Acting(Duty::Trainer, ..) => "trainer",
         }
     }
 }
 
 impl fmt::Display for Actor<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} {}", self.prefix(), self.name())
+        write!(f, "{} {}", self.prefix(), self.name())?;
+        match self {
+            Self::Acting(_, _, programme) => write!(f, " ({programme})"),
+            Self::Officer(_) | Self::Examiner(_) | Self::User(_) | Self::Token(_) => Ok(()),
+        }
     }
 }
 
@@ -65,6 +92,14 @@ mod tests {
             (Actor::User("officer Asha"), "user officer Asha"),
             (Actor::Examiner("Meera"), "examiner Meera"),
             (Actor::Token("ops"), "token ops"),
+            (
+                Actor::Acting(Duty::Manager, "Meera", "fln"),
+                "manager Meera (fln)",
+            ),
+            (
+                Actor::Acting(Duty::Trainer, "A (b)", "fln"),
+                "trainer A (b) (fln)",
+            ),
         ] {
             assert_eq!(actor.to_string(), stored);
             assert_eq!(Actor::parse(stored), Some(actor));

@@ -1,12 +1,28 @@
 //! Programmes: owners of tests that are no person (decision 70). A programme has an account without roles that cannot sign
 //! in, so its [`ExaminerId`] owns tests, banks and rulings like any examiner's. Its managers and trainers act for it.
 
+mod command;
+#[cfg(test)]
+mod golden;
+mod leavers;
+mod trainers;
+mod wall;
+
 use std::collections::BTreeSet;
 
 use protocol::exam::ExamId;
 use serde::{Deserialize, Serialize};
 
+#[cfg(test)]
+pub(crate) use self::golden::{FLN, golden, prepare_golden, with_programme};
+pub(crate) use self::wall::Author;
+pub use self::{
+    command::{Charter, ProgrammeCommand, RENEWALS_MAX, SHORT_NAME_BYTES_MAX},
+    leavers::Leaver,
+    trainers::TRAINERS_MAX,
+};
 use super::examiner_id::ExaminerId;
+pub use crate::model::actor::Duty;
 use crate::{
     model::rejection::Rejection,
     state::State,
@@ -30,6 +46,10 @@ tables! {
         all: Table<Number, Programme> = Table::new(170_u8),
         /// The trainers that each programme's list names now, keyed by the programme and the trainer.
         trainers: Table<(Number, Number), ()> = Table::new(173_u8),
+        /// The accounts that a list has made, each with that list's programme.
+        made: Table<Number, ExaminerId> = Table::new(179_u8),
+        /// Keyed by the programme and the person who left it.
+        leavers: Table<(Number, Number), Leaver> = Table::new(189_u8),
     }
 }
 
@@ -58,10 +78,33 @@ impl State {
         self.programme(owner).map(|_| owner)
     }
 
-    /// Returns the trainers that a programme's list names now.
-    pub fn trainers(&self, programme: ExaminerId) -> impl Iterator<Item = ExaminerId> {
-        let own = (Number(programme.0), Number(0))..=(Number(programme.0), Number(u64::MAX));
-        let all = self.subjects.programmes.trainers.range(own);
-        all.map(|((_, trainer), ())| ExaminerId(trainer.0))
+    pub(crate) fn known_programme(&self, id: ExaminerId) -> Result<&Programme, Rejection> {
+        self.programme(id)
+            .ok_or_else(|| Rejection::NotFound("there is no such programme".into()))
+    }
+
+    /// Returns a programme's managers, without those whose accounts were removed.
+    pub fn managers(&self, programme: ExaminerId) -> impl Iterator<Item = ExaminerId> {
+        let all = self
+            .programme(programme)
+            .into_iter()
+            .flat_map(|one| &one.managers);
+        all.copied().filter(|id| self.examiner(*id).is_some())
+    }
+
+    /// Returns how a person acts for a programme. A manager whom the list names as a trainer is a manager.
+    pub fn duty_in(&self, programme: ExaminerId, person: ExaminerId) -> Option<Duty> {
+        self.examiner(person)?;
+        if self.programme(programme)?.managers.contains(&person) {
+            Some(Duty::Manager)
+        } else {
+            self.lists_trainer(programme, person).then_some(Duty::Trainer)
+        }
+    }
+
+    /// Returns the programmes for which a person acts, the oldest first.
+    pub fn duties_of(&self, person: ExaminerId) -> impl Iterator<Item = (ExaminerId, Duty)> {
+        let all = self.programmes();
+        all.filter_map(move |(id, _)| Some((id, self.duty_in(id, person)?)))
     }
 }

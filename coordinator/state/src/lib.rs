@@ -175,6 +175,8 @@ pub enum SubjectCommand {
     Rulings(rulings::RulingCommand) = 33,
     /// Resets an officer's account from a coordinator's machine, after a delay in which officers can cancel that.
     OfficerResets(officer_resets::OfficerResetCommand) = 34,
+    /// Approves a programme, or looks after its invitations and slips.
+    Programmes(programmes::ProgrammeCommand) = 35,
 }
 
 impl SubjectCommand {
@@ -215,6 +217,7 @@ impl SubjectCommand {
             Self::HeldMarks(command) => command,
             Self::Rulings(command) => command,
             Self::OfficerResets(command) => command,
+            Self::Programmes(command) => command,
         }
     }
 }
@@ -319,6 +322,7 @@ const GOLDEN: &[fn() -> tests::Golden] = &[
     held_marks::golden,
     rulings::golden,
     officer_resets::golden,
+    programmes::golden,
 ];
 
 #[cfg(test)]

@@ -240,6 +240,7 @@ impl State {
                 .map(drop);
         }
         let (left, officers) = (self.tests_left_by(act), self.officer_names());
+        self.end_duties(act, at, changes);
         self.registry.carry_out(act, approvers, at, changes)?;
         self.end_known_secrets(act, approvers, &officers, changes);
         for test in left {

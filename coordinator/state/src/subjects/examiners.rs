@@ -29,7 +29,7 @@ use serde::{Deserialize, Serialize};
 pub use self::colleagues::OwnersAct;
 pub use self::command::{ExaminerCommand, NewTest};
 #[cfg(test)]
-pub(crate) use self::golden::{golden, prepare_golden};
+pub(crate) use self::golden::{golden, prepare_golden, with_examiners};
 pub use self::limits::BATCH_MS_MAX;
 pub use super::examiner_id::ExaminerId;
 use crate::{
@@ -168,9 +168,18 @@ impl State {
         (id.0 - first.0 < *count).then_some(*exam)
     }
 
+    /// Returns whose a candidate number is. A programme's numbers are its own from the import of its list on.
+    pub fn side_of_number(&self, id: CandidateId) -> Side {
+        match (self.programme_of_number(id), self.test_of_number(id)) {
+            (Some(programme), _) => Side::Examiner(programme),
+            (None, Some(exam)) => self.side_of_exam(exam),
+            (None, None) => Side::Board,
+        }
+    }
+
     /// Reserves a candidate number for a test, unless it is reserved already.
     pub(crate) fn claim_number(&mut self, exam: ExamId, id: CandidateId, changes: &mut Changes) {
-        if self.test_of_number(id).is_none() {
+        if self.side_of_number(id) == Side::Board {
             self.subjects.examiners.numbers.put(changes, id, (1, exam));
         }
     }
@@ -205,11 +214,12 @@ impl State {
         self.has_paper(examiner, paper) || self.is_shared(paper)
     }
 
-    /// Whether a person is in one of an examiner's tests, or their number is reserved for one.
+    /// Whether a person is in one of an examiner's tests, or their number is reserved for one or for her list.
     pub fn has_person(&self, examiner: ExaminerId, id: CandidateId) -> bool {
-        self.test_of_number(id).is_some_and(|first| {
-            let mut all = std::iter::once(&first).chain(self.exams_of(id));
-            all.any(|exam| self.runs_test(examiner, *exam))
-        })
+        self.programme_of_number(id) == Some(examiner)
+            || self.test_of_number(id).is_some_and(|first| {
+                let mut all = std::iter::once(&first).chain(self.exams_of(id));
+                all.any(|exam| self.runs_test(examiner, *exam))
+            })
     }
 }

@@ -166,6 +166,11 @@ impl State {
     /// in the same owner's tests.
     fn is_own_number(&self, exam: ExamId, who: &Unlisted) -> bool {
         let id = who.candidate;
+        if let Some(programme) = self.programme_of_number(id) {
+            let member = self.member(programme, id);
+            return self.programme_of(exam) == Some(programme)
+                && member.is_some_and(|one| fold(&one.name) == fold(&who.name));
+        }
         match (self.test_of_number(id), self.code_hash(id)) {
             (None, code) => code.is_none(),
             (Some(first), None) => first == exam,

@@ -19,7 +19,9 @@ impl State {
         let (registry, at) = (&mut self.registry, stamped.at);
         match &stamped.command {
             Command::Decide { act, officer } => match Actor::parse(&stamped.by) {
-                Some(Actor::Examiner(name)) => self.decide_as_examiner(act, name, at, changes),
+                Some(Actor::Examiner(name) | Actor::Acting(_, name, _)) => {
+                    self.decide_as_examiner(act, name, at, changes)
+                }
                 _ => self.decide_act(act, officer.as_deref(), at, changes),
             },
             Command::ApproveRequest { request, officer } => self.approve(request, officer, at, changes),

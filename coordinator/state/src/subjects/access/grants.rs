@@ -18,6 +18,7 @@ use crate::{
         rejection::Rejection,
     },
     state::State,
+    subjects::examiner_id::ExaminerId,
 };
 
 /// The maximum number of grants in one confirmation.
@@ -120,6 +121,13 @@ impl State {
             .collect()
     }
 
+    /// Returns the two officers whom `by` names as an act's approvers. It is empty if one person decided alone.
+    pub(crate) fn officers_in(&self, by: &str) -> Vec<String> {
+        let mut names = self.officer_names();
+        names.retain(|name| by.starts_with(&format!("{name} and ")) || by.ends_with(&format!(" and {name}")));
+        names
+    }
+
     /// Records the accounts and tokens of an upgraded cluster that one person may have made. Older levels did not store
     /// who decided. One person could do so only while there was no officer, or on one PC. `before` is the level before
     /// the upgrade.
@@ -188,10 +196,7 @@ impl State {
         (by, at): (&str, Instant),
         changes: &mut Changes,
     ) -> Result<(), Rejection> {
-        let names = self.officer_names().into_iter();
-        let officers: Vec<_> = names
-            .filter(|name| by.starts_with(&format!("{name} and ")) || by.ends_with(&format!(" and {name}")))
-            .collect();
+        let officers = self.officers_in(by);
         let officers: Vec<_> = officers.iter().map(String::as_str).collect();
         let invited = self
             .accounts()
@@ -212,6 +217,9 @@ impl State {
         let named =
             |kind, profile: &Profile| format!("{kind} {} ({})", profile.name, profile.roles_in_words());
         let described = grants.iter().filter_map(|grant| match grant {
+            Grant::Account(number) if self.programme(ExaminerId(*number)).is_some() => {
+                Some(format!("programme {}", self.examiner_name(ExaminerId(*number))))
+            }
             Grant::Account(number) => Some(named("account", &self.account_by_number(*number)?.profile)),
             Grant::Token(hash) => Some(named("token", &self.token(hash)?.profile)),
             Grant::Link(url) => Some(format!("link to {url}")),

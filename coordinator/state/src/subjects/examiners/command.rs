@@ -346,7 +346,7 @@ fn check_newcomer(state: &State, exam: ExamId, examiner: ExaminerId) -> Result<(
         .sittings_in(Some(exam))
         .any(|one| state.side_of_paper(one.paper) == Side::Board);
     let mut people = state.registered_after(exam, CandidateId(0));
-    if has_paper || people.any(|id| state.test_of_number(id).is_none()) {
+    if has_paper || people.any(|id| state.side_of_number(id) == Side::Board) {
         return Err(Rejection::NotPossible(format!(
             "test {} has a paper or people of an exam that is no test, so no examiner can run it; hold a new test from a new list",
             state.exam_name(exam)

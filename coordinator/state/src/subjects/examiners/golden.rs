@@ -21,7 +21,7 @@ pub(super) const ESHA: ExaminerId = ExaminerId(1);
 pub(super) const FARID: ExaminerId = ExaminerId(2);
 
 /// Has two districts, the examiners Esha and Farid, and the officers Asha and Balu. Esha is limited to the first district.
-pub(super) fn with_examiners() -> World {
+pub(crate) fn with_examiners() -> World {
     let mut world = World::empty();
     world.apply(init("c"));
     world.apply(Command::FinishUpgrade { level: TESTS_LEVEL });

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use protocol::{exam::ExamId, ids::CandidateId, time::Instant};
 
-use super::{ExaminerId, Test};
+use super::{ExaminerId, Side, Test};
 use crate::{
     model::{
         act::{AccessChange, Act},
@@ -21,7 +21,10 @@ pub(super) const OWNED_NUMBERS_LEVEL: u16 = 13;
 
 impl State {
     fn owner_of_number(&self, id: CandidateId) -> Option<ExaminerId> {
-        Some(self.test(self.test_of_number(id)?)?.owner)
+        match self.side_of_number(id) {
+            Side::Examiner(owner) => Some(owner),
+            Side::Board | Side::Shared => None,
+        }
     }
 
     /// Whether a candidate number belongs to the tests of another owner than `owner`.
@@ -42,11 +45,12 @@ impl State {
 
     /// Whether an examiner runs one of a person's tests that belongs to the owner of their number.
     pub fn may_enrol(&self, examiner: ExaminerId, id: CandidateId) -> bool {
-        self.test_of_number(id).is_some_and(|home| {
-            let side = self.side_of_exam(home);
-            let mut all = std::iter::once(&home).chain(self.exams_of(id));
-            all.any(|exam| self.side_of_exam(*exam) == side && self.runs_test(examiner, *exam))
-        })
+        self.programme_of_number(id) == Some(examiner)
+            || self.test_of_number(id).is_some_and(|home| {
+                let side = self.side_of_exam(home);
+                let mut all = std::iter::once(&home).chain(self.exams_of(id));
+                all.any(|exam| self.side_of_exam(*exam) == side && self.runs_test(examiner, *exam))
+            })
     }
 
     /// Returns the people of a test who have a slip, without those whose numbers are another owner's.

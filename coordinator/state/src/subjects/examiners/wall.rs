@@ -5,6 +5,8 @@
 //! 2. Nobody may name something of the board's together with something of a test's.
 //! 3. An account without the role officer changes nothing of an examiner's.
 //! 4. A candidate number enters only its owner's tests, and only that owner replaces its code.
+//!
+//! A programme's managers and trainers count as the programme here. `programmes::wall` has their further rules.
 
 use std::collections::BTreeSet;
 
@@ -34,6 +36,7 @@ use crate::{
         languages::LanguageCommand,
         plans::PlanCommand,
         portal::PortalCommand,
+        programmes::Author,
         results::ResultCommand,
         rulings::{Reach, Ruling, RulingCommand},
         slips::SlipCommand,
@@ -61,33 +64,22 @@ enum Thing<'a> {
 }
 
 impl State {
-    /// Returns the examiner who is a command's author, or `None` for any other author. Fails if her account was removed.
-    pub(crate) fn examiner_by(&self, by: &str) -> Result<Option<ExaminerId>, Rejection> {
-        let Some(Actor::Examiner(name)) = Actor::parse(by) else {
-            return Ok(None);
-        };
-        let found = self
-            .accounts()
-            .find(|one| one.profile.name == name && one.profile.is_examiner() && !one.is_removed);
-        let found = found.ok_or_else(|| Rejection::UnknownAccount(name.into()))?;
-        Ok(Some(ExaminerId(found.number)))
-    }
-
     /// Refuses a command that crosses the wall.
     pub(crate) fn check_wall(&self, stamped: &Stamped) -> Result<(), Rejection> {
         if self.level() < TESTS_LEVEL {
             return Ok(());
         }
         let things = things_of(&stamped.command);
-        let examiner = self.examiner_by(&stamped.by)?;
-        if let Some(examiner) = examiner {
+        let author = self.author(&stamped.by)?;
+        let examiner = author.map(|one| one.owner);
+        if let Some(author) = author {
             if things.iter().any(|thing| matches!(thing, Thing::Forbidden)) {
                 return Err(Rejection::NotPossible(
                     "an examiner cannot do this; ask an officer".into(),
                 ));
             }
             // The refusal is the same for what is another's and for what does not exist.
-            if !things.iter().all(|thing| self.is_hers(examiner, *thing)) {
+            if !things.iter().all(|thing| self.is_hers(author, *thing)) {
                 return Err(Rejection::NotFound(
                     "this names a test, paper or person that is not yours".into(),
                 ));
@@ -107,6 +99,7 @@ impl State {
         if self.level() >= OWNED_NUMBERS_LEVEL {
             self.check_numbers(examiner, &stamped.command)?;
             self.check_colleague(examiner, &stamped.command)?;
+            self.check_programme_wall(author, &stamped.command)?;
         }
         self.check_planned_batch(&stamped.command)?;
         self.check_district_of_test(&stamped.command)
@@ -144,7 +137,8 @@ impl State {
         })
     }
 
-    fn is_hers(&self, examiner: ExaminerId, thing: Thing<'_>) -> bool {
+    fn is_hers(&self, author: Author, thing: Thing<'_>) -> bool {
+        let examiner = author.owner;
         match thing {
             Thing::New(side) => side == Side::Examiner(examiner),
             Thing::Exam(exam) => self.runs_test(examiner, exam),
@@ -157,7 +151,7 @@ impl State {
             Thing::Blob(blob) => self.side_of_blob(blob) == Side::Examiner(examiner),
             Thing::Person(id) => self.has_person(examiner, id),
             Thing::Account(name) => self
-                .examiner(examiner)
+                .examiner(author.person)
                 .is_some_and(|own| own.profile.is_named(name)),
             Thing::Forbidden => false,
         }
@@ -180,7 +174,7 @@ impl State {
             }
             Thing::Versions(paper) => self.side_of_paper(self.newest_version(paper)?),
             Thing::Blob(blob) => self.side_of_blob(blob),
-            Thing::Person(id) => of_test(self.test_of_number(id)),
+            Thing::Person(id) => self.side_of_number(id),
             Thing::Account(_) | Thing::Forbidden => return None,
         })
     }
@@ -394,6 +388,7 @@ fn things_of_subject(command: &SubjectCommand) -> Vec<Thing<'_>> {
         S::Rulings(RulingCommand::Rule(ruling, _)) => things_of_ruling(ruling),
         S::ShownMarks(command) => vec![command.subject(Exam, Thing::Paper)],
         S::HeldMarks(command) => vec![command.examiners_test().map_or(Forbidden, Exam)],
+        S::Programmes(command) => vec![command.managed().map_or(Forbidden, |id| New(Side::Examiner(id)))],
         S::ClassLists(command) => [Exam(command.exam())]
             .into_iter()
             .chain(command.people().map(Person))

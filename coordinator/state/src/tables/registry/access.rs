@@ -94,8 +94,16 @@ impl Profile {
 
     /// Whether `name` is this profile's name, ignoring case and spaces.
     pub fn is_named(&self, name: &str) -> bool {
+        // This comparison allocates nothing and ends at the first difference, which matters among thousands of
+        // accounts. It is only too lenient about sigma, whose small form depends on its place.
+        fn roughly(text: &str) -> impl Iterator<Item = char> {
+            let letters = text.chars().filter(|sign| !sign.is_whitespace());
+            letters
+                .flat_map(char::to_lowercase)
+                .filter(|sign| !matches!(sign, 'σ' | 'ς'))
+        }
         let letters = |text: &str| text.split_whitespace().collect::<String>().to_lowercase();
-        letters(&self.name) == letters(name)
+        roughly(&self.name).eq(roughly(name)) && letters(&self.name) == letters(name)
     }
 }
 

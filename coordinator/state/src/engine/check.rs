@@ -132,7 +132,7 @@ impl State {
     }
 
     fn check_papers(&self, broken: &mut Vec<String>) {
-        let blobs: BTreeSet<Hash> = self.registry.papers.values().map(|row| row.blob).collect();
+        let blobs: BTreeSet<Hash> = self.papers().map(|(_, row)| row.blob).collect();
         for (hash, head) in self.blobs.heads.iter() {
             if head.is_whole() && self.blobs.hash_of(hash) != *hash {
                 broken.push(format!("the blob {hash} is damaged"));

@@ -17,10 +17,11 @@ use crate::{
 };
 
 pub(super) const CANDIDATES_TAG: u8 = Tag::Candidates as u8;
+pub(super) const PAPERS_TAG: u8 = Tag::Papers as u8;
 pub(super) const NUMBER_HISTORIES_TAG: u8 = Tag::NumberHistories as u8;
 
 /// Raise this when an index changes between two releases.
-const FORMAT: u8 = 1;
+const FORMAT: u8 = 2;
 
 /// Identifies the programs that can use each other's directories. Pages and indexes use the standard library's hasher,
 /// which may differ between compilers, so this is a hash by that hasher.
@@ -45,6 +46,7 @@ impl State {
             CANDIDATES_TAG => codec::encode_large(&(&self.retired.roster.page_index, cohorts.of_roster()))?,
             REGISTRATIONS_TAG => codec::encode_large(&(self.registrations_index(), cohorts.of_exams()))?,
             NUMBER_HISTORIES_TAG => codec::encode_large(&self.retired.roster_history.former_cohorts)?,
+            PAPERS_TAG => codec::encode_large(&self.registry.paper_index.blobs)?,
             _ => Vec::new(),
         };
         codec::encode_large(&(pages.unwrap_or_default(), bytes::Bytes::from(indexes)))
@@ -70,6 +72,7 @@ impl State {
             CANDIDATES_TAG => (self.retired.roster.page_index, cohorts) = codec::decode_large(bytes)?,
             REGISTRATIONS_TAG => (*self.registrations_index_mut(), cohorts) = codec::decode_large(bytes)?,
             NUMBER_HISTORIES_TAG => self.retired.roster_history.former_cohorts = codec::decode_large(bytes)?,
+            PAPERS_TAG => self.registry.paper_index.blobs = codec::decode_large(bytes)?,
             _ => {}
         }
         self.registry.cohorts.append(cohorts);

@@ -9,7 +9,7 @@ use protocol::{
     watermark::Watermark,
 };
 
-use super::directory::{CANDIDATES_TAG, NUMBER_HISTORIES_TAG};
+use super::directory::{CANDIDATES_TAG, NUMBER_HISTORIES_TAG, PAPERS_TAG};
 use crate::{
     state::State,
     storage::{
@@ -64,6 +64,8 @@ impl State {
             self.registry.index_sitting(id);
         }
         self.index_active_exams();
+        self.registry.index_papers();
+        self.blobs.index();
         for id in self.registry.nodes.iter().map(|(id, _)| *id).collect::<Vec<_>>() {
             self.registry.index_node(id);
         }
@@ -86,6 +88,7 @@ impl State {
                 self.retired.roster_history.index(id(&key[1..])?);
                 Ok(())
             }),
+            PAPERS_TAG => rows.try_for_each(|(key, value)| self.registry.load_paper(&key[1..], &value)),
             REGISTRATIONS_TAG => rows.try_for_each(|(key, value)| self.load_registration(&key[1..], &value)),
             _ => {
                 let table = self.table_mut(tag).ok_or(RestoreError::Table(tag))?;

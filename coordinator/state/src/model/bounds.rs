@@ -114,7 +114,7 @@ pub const CENTRE_BYTES_MAX: usize = 800;
 pub const SEAT_BYTES_MAX: usize = 160;
 
 pub const EXAM_NAME_BYTES_MAX: usize = 40;
-/// The maximum number of registrations across all exams. It equals the limit on candidates in the roster.
+/// The maximum number of registrations across all exams below level 13, and of candidate numbers reserved at once.
 pub const REGISTRATIONS_MAX: usize = 15_000_000;
 /// The maximum number of districts that one candidate may list as preferences.
 pub const PREFERENCES_MAX: usize = 10;
@@ -138,6 +138,8 @@ pub struct Capacity {
     pub candidates: usize,
     /// The maximum number of exams, including closed ones.
     pub exams: usize,
+    /// The maximum number of registrations across all exams.
+    pub registrations: usize,
     /// The maximum number of published paper versions. One version contains all mediums.
     pub papers: usize,
     /// The maximum number of sittings, including past ones.
@@ -164,19 +166,24 @@ impl Capacity {
     pub const fn at_level(level: u16) -> Self {
         // With the limits of level 11, a college with 50 teachers stays below the capacity alarm for 20 years, at 1,000
         // tests on 200 days each year. From level 12, examiners may use three quarters of each limit: 75,000 tests, each
-        // with three papers and three sittings.
+        // with three papers and three sittings. Level 13 has room for a programme's round each month for ten years: for
+        // 40,000 people with a repeat of each round, or for 100,000 people in 2,500 tests.
         let [exams, papers, sittings, logs_per_node] = if level < 11 {
             [2000, 2000, 5000, 1000]
         } else if level < 12 {
             [25_000, 75_000, 75_000, 10_000]
-        } else {
+        } else if level < 13 {
             [100_000, 300_000, 300_000, 10_000]
+        } else {
+            [500_000, 1_000_000, 1_000_000, 10_000]
         };
+        let registrations = if level < 13 { REGISTRATIONS_MAX } else { 30_000_000 };
         if level < 8 {
             // Coordinators below level 8 keep all these tables in memory.
             return Self {
                 candidates: 400_000,
                 exams,
+                registrations,
                 papers,
                 sittings,
                 logs_per_node,
@@ -192,6 +199,7 @@ impl Capacity {
             // The capacity alarm starts at four fifths of this limit.
             candidates: 15_000_000,
             exams,
+            registrations,
             papers,
             sittings,
             logs_per_node,

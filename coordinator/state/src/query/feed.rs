@@ -137,10 +137,8 @@ impl State {
         let codes = self.hall_codes_revision(district);
         index.extend(codes.map(|revision| (revision, DocumentKey::HallCodes)));
         index.extend(self.zone_revision().map(|revision| (revision, DocumentKey::Zone)));
-        for &exam in &registry.active.exams {
-            if !self.is_examiners_exam(Some(exam)) {
-                index.extend(self.documents_of_exam(site, exam));
-            }
+        for exam in self.board_exams() {
+            index.extend(self.documents_of_exam(site, exam));
         }
         index.extend(self.sitting_documents(site, retired));
         index
@@ -150,10 +148,16 @@ impl State {
     /// earliest sitting that needs them.
     fn sitting_documents(&self, site: Site, retired: &Retired) -> Vec<(Revision, DocumentKey)> {
         let (registry, mut index, mut papers) = (&self.registry, Vec::new(), BTreeSet::new());
-        for (row, since) in self.sittings_at(site) {
+        let own = registry
+            .active
+            .board_sittings
+            .iter()
+            .filter_map(|id| registry.sittings.get(id));
+        let own = own.filter(|row| row.sitting.districts.contains(&site.district));
+        for (row, since) in own.filter_map(|row| Some((row, self.has_sitting_since(site, &row.sitting)?))) {
             let (id, paper) = (row.sitting.id, row.sitting.paper);
             let is_retired = retired.sittings.contains(&id) && retired.papers.contains(&paper);
-            if is_retired || self.is_examiners_exam(row.sitting.exam()) {
+            if is_retired {
                 continue;
             }
             let mut add = |key, revision: Option<Revision>, earliest: Revision| {

@@ -4,7 +4,7 @@
 use protocol::ids::NodeId;
 
 use crate::{
-    model::bounds::{ACCOUNTS_MAX, CORRECTED_NAMES_MAX, DECIDED_ITEMS_MAX, REGISTRATIONS_MAX, REMOVED_MAX},
+    model::bounds::{ACCOUNTS_MAX, CORRECTED_NAMES_MAX, DECIDED_ITEMS_MAX, REMOVED_MAX},
     state::State,
 };
 
@@ -39,7 +39,7 @@ impl State {
     /// Returns the usage of each cluster-wide limit.
     pub fn fills(&self) -> impl Iterator<Item = Fill> {
         let (registry, capacity) = (&self.registry, self.registry.capacity());
-        let sealed: u64 = self.blobs.heads.values().map(|head| u64::from(head.total)).sum();
+        let sealed = self.blobs.total_bytes;
         let officers = registry.consent.officers.len();
         let corrected = self.retired.roster_history.corrections.len();
         let [sealed, sealed_max] = [sealed, capacity.blobs_bytes].map(|bytes| (bytes / MEBIBYTE) as usize);
@@ -50,8 +50,8 @@ impl State {
                 self.retired.removals.numbers.len(),
                 REMOVED_MAX,
             ),
-            ("exams", self.exams().len(), capacity.exams),
-            ("registrations", self.registrations_ever(), REGISTRATIONS_MAX),
+            ("exams", registry.active.exam_count(), capacity.exams),
+            ("registrations", self.registrations_ever(), capacity.registrations),
             ("versions of papers", registry.papers.len(), capacity.papers),
             ("sittings", registry.sittings.len(), capacity.sittings),
             (

@@ -52,7 +52,7 @@ impl State {
     /// belong to any sitting.
     pub fn logs_of_sitting(&self, sitting: SittingId) -> impl Iterator<Item = LogId> {
         let logs = self.ledger.folded.iter();
-        logs.filter(move |(_, held)| held.unreadable() > 0 || held.sittings().any(|of| of == sitting))
+        logs.filter(move |(_, held)| held.unreadable() > 0 || held.has_sitting(sitting))
             .map(|(log, _)| *log)
     }
 

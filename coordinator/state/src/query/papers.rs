@@ -1,6 +1,7 @@
 //! Queries on papers, and on officers' decisions about them.
 
 use protocol::{
+    hash::Hash,
     ids::{KeyVersion, PaperId, PaperRef},
     time::Instant,
 };
@@ -24,9 +25,19 @@ impl State {
         self.registry.papers.get(&paper)
     }
 
-    /// Every published version of every paper, by number and then by version.
+    /// Every published version of every paper, by number and then by version. It reads no row from the disk.
+    pub fn paper_refs(&self) -> impl Iterator<Item = PaperRef> {
+        self.registry.paper_index.blobs.keys().copied()
+    }
+
+    /// Like [`Self::paper_refs`] with their rows, which loads the papers of all years.
     pub fn papers(&self) -> impl Iterator<Item = (PaperRef, &PaperRow)> {
-        self.registry.papers.iter().map(|(paper, row)| (*paper, row))
+        self.registry.papers.range(..).map(|(paper, row)| (*paper, row))
+    }
+
+    /// Returns the hash of a paper's sealed bytes, without loading its row.
+    pub fn blob_of(&self, paper: PaperRef) -> Option<Hash> {
+        self.registry.paper_index.blobs.get(&paper).copied()
     }
 
     pub fn answer_key(&self, paper: PaperRef, version: KeyVersion) -> Option<&AnswerKeyRow> {
@@ -72,27 +83,17 @@ impl State {
     /// Returns the papers that are authorised or scheduled for release by `now`, and are neither released nor
     /// withdrawn. It leaves out the papers of sittings by batch, whose release the proposer refuses.
     pub fn due_releases(&self, now: Instant) -> Vec<PaperRef> {
-        let consent = &self.registry.consent;
-        let scheduled = consent.schedules.iter().filter(|(_, row)| row.at <= now);
-        let mut due: Vec<PaperRef> = scheduled.map(|(paper, _)| *paper).collect();
-        due.extend(consent.authorised.iter().map(|(paper, _)| *paper));
-        due.retain(|paper| {
-            !self.is_released(*paper) && self.withdrawal(*paper).is_none() && !self.is_paper_by_batch(*paper)
-        });
-        due.sort_unstable();
-        due.dedup();
-        due
+        let is_due = |paper: &PaperRef| {
+            (self.authorised(*paper).is_some() || self.schedule(*paper).is_some_and(|row| row.at <= now))
+                && self.withdrawal(*paper).is_none()
+                && !self.is_paper_by_batch(*paper)
+        };
+        let unreleased = self.registry.paper_index.unreleased.iter();
+        unreleased.copied().filter(is_due).collect()
     }
 
     /// Returns the papers that do not yet have the check value by which their key is recognised.
     pub fn unchecked_papers(&self) -> Vec<PaperRef> {
-        // Only a known paper gets a check value, so equal counts spare the scan of all years' papers.
-        if self.registry.gates.checks.len() == self.registry.papers.len() {
-            return Vec::new();
-        }
-        let papers = self.registry.papers.iter().map(|(paper, _)| *paper);
-        papers
-            .filter(|paper| !self.registry.gates.checks.contains(paper))
-            .collect()
+        self.registry.paper_index.unchecked.iter().copied().collect()
     }
 }

@@ -27,11 +27,24 @@ impl State {
 
     /// Returns the active sittings, followed by those of `exam` if it is a retired test.
     pub(crate) fn active_sittings_with(&self, exam: Option<ExamId>) -> impl Iterator<Item = &Sitting> {
-        let retired = exam.filter(|exam| self.registry.active.retired.contains(exam));
-        let own = retired
-            .into_iter()
-            .flat_map(move |exam| self.sittings_in(Some(exam)));
-        self.active_sittings().chain(own)
+        self.registry.active_sittings_with(exam).map(|row| &row.sitting)
+    }
+
+    /// Returns the sittings that belong to no examiner's test.
+    pub fn board_sittings(&self) -> impl DoubleEndedIterator<Item = &Sitting> {
+        let own = self.registry.active.board_sittings.iter();
+        own.filter_map(|id| self.sitting(*id))
+    }
+
+    /// Returns the exams that are no examiner's test, in no meaningful order.
+    pub fn board_exams(&self) -> impl Iterator<Item = ExamId> {
+        self.registry.active.exams.iter().copied()
+    }
+
+    /// Whether any examiner has ever had a test.
+    pub fn has_examiners_tests(&self) -> bool {
+        let active = &self.registry.active;
+        !(active.tests.is_empty() && active.retired.is_empty())
     }
 
     /// The sittings of an exam without their reserves.
@@ -47,10 +60,8 @@ impl State {
     }
 
     pub fn sittings_on_any_version(&self, paper: PaperId) -> impl Iterator<Item = &Sitting> {
-        let own = self
-            .registry
-            .sittings_by_paper
-            .range((paper, SittingId(0))..=(paper, SittingId(u32::MAX)));
-        own.filter_map(|(_, id)| self.sitting(*id))
+        self.registry
+            .sittings_on_any_version(paper)
+            .map(|row| &row.sitting)
     }
 }

@@ -51,6 +51,11 @@ impl Paging {
         rows: 256,
         loaded_max: 6_000,
     };
+    /// For rows of several kilobytes. It keeps those of all current tests in memory.
+    pub(crate) const PAPERS: Self = Self {
+        rows: 32,
+        loaded_max: 1_000,
+    };
     /// Pages of 1 MiB.
     pub(crate) const BLOB_CHUNKS: Self = Self {
         rows: 16,

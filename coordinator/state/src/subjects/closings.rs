@@ -69,7 +69,7 @@ tables! {
         /// without a row here has format 1.
         undelivered: Table<(ExamId, Offset), Vec<UndeliveredSite>> = Table::new(150_u8),
         /// For each edition in format 2, the exam's title and the board's and districts' names at its approval.
-        labels: Table<(ExamId, Offset), EditionLabels> = Table::new(221_u8),
+        labels: PagedTable<(ExamId, Offset), EditionLabels> = PagedTable::with_paging(221_u8, Paging::PAPERS),
         /// The list of differences that each closing signs, in parts keyed by their byte offset.
         differences: PagedTable<((ExamId, Offset), Number), Bytes> = PagedTable::with_paging(204_u8, Paging::BLOB_CHUNKS),
     }
@@ -258,6 +258,19 @@ impl State {
             .editions
             .iter()
             .map(|((exam, _), row)| (*exam, row))
+    }
+
+    /// Returns the feed revision of the newest signed edition among the closed sittings whose attempts are in memory.
+    pub fn newest_loaded_closing(&self) -> Option<Revision> {
+        let closed = self.attempts.loaded().filter(|id| self.is_closed(*id));
+        let editions = closed
+            .filter_map(|id| self.sitting(id)?.exam())
+            .flat_map(|exam| self.editions(exam));
+        let revisions = editions.filter_map(|row| match row.stage {
+            Stage::Signed(_, revision) => Some(revision),
+            Stage::Writing | Stage::TakingBack(_) => None,
+        });
+        revisions.max()
     }
 
     /// Returns the number of the newest edition that was lost in a restore from backup, as proved by a node. `None` if

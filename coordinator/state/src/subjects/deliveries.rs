@@ -103,10 +103,16 @@ impl State {
 
     /// Returns the sittings, excluding reserves, that may have a [`Shortfall`]. Future sittings are included.
     pub fn unsettled_sittings(&self) -> impl Iterator<Item = &Sitting> {
-        let is_open =
-            |one: &Sitting| !self.is_settled(one) || self.written_off_sites(one.id).next().is_some();
-        self.originals()
-            .filter(move |one| self.tracks(one) && is_open(one))
+        let active = &self.registry.active;
+        let all = active.sittings.union(&active.lingering.0);
+        all.filter_map(|id| self.sitting(*id))
+            .filter(|one| self.may_have_shortfall(one))
+    }
+
+    pub(crate) fn may_have_shortfall(&self, one: &Sitting) -> bool {
+        self.registry.original_of(one.id) == one.id
+            && self.tracks(one)
+            && (!self.is_settled(one) || self.written_off_sites(one.id).next().is_some())
     }
 
     /// Returns the sites that have not delivered a sitting, among those that pass `is_wanted`. Before the sitting ends,
@@ -319,6 +325,9 @@ impl State {
             let Some(id) = self.original_of(sitting).ok().map(|original| original.id) else {
                 continue;
             };
+            if !self.registry.active.sittings.contains(&id) {
+                self.registry.active.lingering.0.insert(id);
+            }
             let tables = &mut self.subjects.deliveries;
             tables.confirmed.remove(changes, &(id, node));
             tables.settled.remove(changes, &id);

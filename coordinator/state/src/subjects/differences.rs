@@ -8,10 +8,14 @@
 
 mod halls;
 mod orders;
+mod reach;
 mod registrations;
 mod snapshot;
 
-use std::{collections::BTreeMap, ops::Range};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    ops::Range,
+};
 
 use exams::difference::{Difference, Origin};
 use protocol::{
@@ -84,6 +88,8 @@ pub(crate) struct Before {
     opens: Vec<(ExamId, Instant)>,
     /// The exams that have begun and await a closing.
     running: BTreeMap<ExamId, Snapshot>,
+    /// The only examiners' tests that were looked at, or `None` if all were: see [`reach`].
+    tests: Option<BTreeSet<ExamId>>,
     /// The exams that have orders on results, such as a disqualification, but have not begun.
     ordered: Vec<ExamId>,
     /// For each exam with a pending request for a closing or an exception, the labels that the edition would sign.
@@ -134,10 +140,11 @@ impl State {
         if let Some(named) = self.replacement(original.id).and_then(|one| one.candidates()) {
             return named.iter().copied().collect();
         }
-        let exam = original.exam();
-        let ids = self.registry.cohorts.select(|cohort| {
-            original.districts.contains(&cohort.district)
-                && matches!(cohort.group, Group::Exam(of, own) if Some(of) == exam && own.is_none_or(|own| own == original.id))
+        let ids = original.exam().map_or_default(|exam| {
+            self.registry.cohorts.select_in(exam, |cohort| {
+                original.districts.contains(&cohort.district)
+                    && matches!(cohort.group, Group::Exam(_, own) if own.is_none_or(|own| own == original.id))
+            })
         });
         ids.into_iter().map(CandidateId).collect()
     }
@@ -173,31 +180,48 @@ impl State {
                 .entry(exam)
                 .or_insert_with(|| self.next_labels(exam));
         }
+        let used = self.test_used_by(command, *at);
+        before.tests = self.tests_in_reach(command, used);
+        let sittings: Vec<&Sitting> = match &before.tests {
+            Some(tests) => self.sittings_of_all(tests).chain(self.board_sittings()).collect(),
+            None => self.active_sittings_with(used).collect(),
+        };
+        self.note_running(&mut before, sittings, *at);
+        if self.tracks_identities() {
+            before.ordered = self.open_exams_with_orders();
+        }
+        Some(before)
+    }
+
+    /// Takes a snapshot of each exam of these sittings that has begun and awaits a closing.
+    fn note_running<'a>(
+        &self,
+        before: &mut Before,
+        sittings: impl IntoIterator<Item = &'a Sitting>,
+        at: Instant,
+    ) {
         let mut unclosed = BTreeMap::<ExamId, Vec<&Sitting>>::new();
-        let active = self.active_sittings_with(self.test_used_by(command, *at));
-        for sitting in active.filter(|one| self.closing_of(one.id).is_none()) {
+        for sitting in sittings
+            .into_iter()
+            .filter(|one| self.closing_of(one.id).is_none())
+        {
             if let Some(exam) = sitting.exam() {
                 unclosed.entry(exam).or_default().push(sitting);
             }
         }
         for (exam, sittings) in unclosed {
             let stored = self.subjects.differences.opens.get(&exam).copied();
-            let opens = stored.filter(|opens| opens <= at).or_else(|| {
-                let current = sittings.iter().filter_map(|one| self.earliest_start(one, *at));
+            let opens = stored.filter(|opens| *opens <= at).or_else(|| {
+                let current = sittings.iter().filter_map(|one| self.earliest_start(one, at));
                 current.chain(stored).min()
             });
             before
                 .opens
                 .extend(opens.filter(|_| opens != stored).map(|opens| (exam, opens)));
-            if opens.is_some_and(|opens| opens <= *at) || self.editions(exam).next().is_some() {
-                before.running.insert(exam, Snapshot::of(self, exam, *at));
+            if opens.is_some_and(|opens| opens <= at) || self.editions(exam).next().is_some() {
+                before.running.insert(exam, Snapshot::of(self, exam, at));
             }
         }
-        if self.tracks_identities() {
-            before.ordered = self.open_exams_with_orders();
-            before.ordered.retain(|exam| !before.running.contains_key(exam));
-        }
-        Some(before)
     }
 
     /// Returns the earliest time at which anybody could begin a sitting, or `None` while no node can have the paper's
@@ -221,10 +245,16 @@ impl State {
     /// if two officers approved it.
     pub(crate) fn record_differences(
         &mut self,
-        before: Before,
+        mut before: Before,
         (stamped, asked_by): (&Stamped, Option<&str>),
         changes: &mut Changes,
     ) {
+        if let Some(seen) = before.tests.take() {
+            // The command has not changed these tests' sittings, so it is not too late for their snapshots.
+            let others = &self.tests_of_changed_people(changes) - &seen;
+            self.note_running(&mut before, self.sittings_of_all(&others), stamped.at);
+        }
+        before.ordered.retain(|exam| !before.running.contains_key(exam));
         for (exam, opens) in before.opens {
             self.subjects.differences.opens.put(changes, exam, opens);
         }

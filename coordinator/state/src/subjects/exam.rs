@@ -250,9 +250,8 @@ impl State {
     /// Returns an exam's candidate numbers in ascending order, excluding removed candidates. If `district` is given,
     /// returns only those who sit there.
     pub fn candidates_in(&self, exam: ExamId, district: Option<DistrictId>) -> Vec<CandidateId> {
-        let ids = self.registry.cohorts.select(|cohort| {
-            cohort.group.exam() == Some(exam) && district.is_none_or(|district| district == cohort.district)
-        });
+        let is_there = |cohort: &crate::Cohort<'_>| district.is_none_or(|one| one == cohort.district);
+        let ids = self.registry.cohorts.select_in(exam, is_there);
         ids.into_iter().map(CandidateId).collect()
     }
 
@@ -304,6 +303,12 @@ impl State {
     ) -> impl Iterator<Item = (CandidateId, Option<RegistrationRow>)> {
         let all = self.subjects.exams.registrations.overwritten(changes);
         all.filter_map(move |((of, id), old)| (of == exam).then_some((id, old)))
+    }
+
+    /// Returns the exam of each registration that the current command has written.
+    pub(crate) fn exams_with_overwritten(&self, changes: &Changes) -> impl Iterator<Item = ExamId> {
+        let all = self.subjects.exams.registrations.overwritten(changes);
+        all.map(|((exam, _), _)| exam)
     }
 
     /// The people whose access code the current command has replaced.

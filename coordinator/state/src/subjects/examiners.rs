@@ -140,9 +140,9 @@ impl State {
 
     /// Returns the side that sealed or drew a paper. It stays the same when the paper's test is given away.
     pub fn side_of_paper(&self, paper: PaperRef) -> Side {
-        match (self.draw_of(paper), self.paper(paper)) {
+        match (self.draw_of(paper), self.blob_of(paper)) {
             (Some(draw), _) => self.side_of_draw(draw),
-            (None, Some(row)) => self.side_of_blob(row.blob),
+            (None, Some(blob)) => self.side_of_blob(blob),
             (None, None) => Side::Board,
         }
     }

@@ -131,6 +131,18 @@ impl State {
         of_exam(&self.subjects.publications.rules, exam)
     }
 
+    /// Returns the exams that have an order or an adjustment.
+    pub fn exams_with_orders(&self) -> BTreeSet<ExamId> {
+        let tables = &self.subjects.publications;
+        let adjusted = tables.adjustments.iter().map(|((exam, _), _)| *exam);
+        tables
+            .orders
+            .iter()
+            .map(|((exam, _), _)| *exam)
+            .chain(adjusted)
+            .collect()
+    }
+
     /// An exam's orders, the oldest first.
     pub fn orders_of(&self, exam: ExamId) -> impl Iterator<Item = &Approved<Order>> {
         of_exam(&self.subjects.publications.orders, exam)

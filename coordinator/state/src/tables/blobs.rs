@@ -1,6 +1,8 @@
 //! Blobs (sealed papers). A blob is uploaded in chunks in order, verified by its hash when complete, and then served.
 //! Uploading a chunk again changes nothing, so an upload can be retried from the start.
 
+use std::collections::BTreeSet;
+
 use bytes::Bytes;
 use protocol::{
     hash::Hash,
@@ -48,6 +50,9 @@ pub(crate) struct Piece<'a> {
 pub(crate) struct Blobs {
     pub(crate) heads: Table<Hash, BlobHead>,
     pub(crate) chunks: PagedTable<(Hash, Offset), Bytes>,
+    /// The size of all blobs together, including the unfinished ones. It is derived from `heads`, like `unfinished`.
+    pub(crate) total_bytes: u64,
+    unfinished: BTreeSet<Hash>,
 }
 
 impl Blobs {
@@ -55,7 +60,16 @@ impl Blobs {
         Self {
             heads: Table::new(Tag::BlobHeads),
             chunks: PagedTable::with_paging(Tag::BlobChunks, Paging::BLOB_CHUNKS),
+            total_bytes: 0,
+            unfinished: BTreeSet::new(),
         }
+    }
+
+    /// Rebuilds the derived fields after a restore.
+    pub(crate) fn index(&mut self) {
+        self.total_bytes = self.heads.values().map(|head| u64::from(head.total)).sum();
+        let unfinished = self.heads.iter().filter(|(_, head)| !head.is_whole());
+        self.unfinished = unfinished.map(|(hash, _)| *hash).collect();
     }
 
     /// Stores a chunk. A new upload may drop only an unfinished one for which `is_examiners` returns the same.
@@ -87,6 +101,8 @@ impl Blobs {
         if head.received == 0 {
             let is_rival = |hash: &Hash| is_examiners(hash) == is_examiners(&piece.hash);
             self.make_room(piece.total, bytes_max, is_rival, changes)?;
+            self.total_bytes += u64::from(piece.total);
+            self.unfinished.insert(piece.hash);
         }
         head.received = end;
         let outcome = head.outcome();
@@ -96,6 +112,9 @@ impl Blobs {
         self.chunks
             .put(changes, (piece.hash, Offset(piece.offset)), bytes);
         self.heads.put(changes, piece.hash, head);
+        if whole {
+            self.unfinished.remove(&piece.hash);
+        }
         if whole && self.hash_of(&piece.hash) != piece.hash {
             self.drop_blob(&piece.hash, changes);
             return Err(Rejection::BlobHash(piece.hash));
@@ -129,21 +148,12 @@ impl Blobs {
         is_rival: impl Fn(&Hash) -> bool,
         changes: &mut Changes,
     ) -> Result<(), Rejection> {
-        let held: u64 = self.heads.values().map(|head| u64::from(head.total)).sum();
-        let together = (held + u64::from(total)) as usize;
+        let together = (self.total_bytes + u64::from(total)) as usize;
         size("all blobs together", together, bytes_max as usize)?;
-        let unfinished = || {
-            self.heads
-                .iter()
-                .filter(|(hash, head)| !head.is_whole() && is_rival(hash))
-        };
-        if unfinished().count() >= UPLOADS_MAX {
-            let oldest = unfinished()
-                .min_by_key(|(hash, head)| (head.begun, **hash))
-                .map(|(hash, _)| *hash);
-            if let Some(hash) = oldest {
-                self.drop_blob(&hash, changes);
-            }
+        let rivals = || self.unfinished.iter().copied().filter(&is_rival);
+        let oldest = rivals().min_by_key(|hash| (self.heads.get(hash).map(|head| head.begun), *hash));
+        if let Some(hash) = oldest.filter(|_| rivals().count() >= UPLOADS_MAX) {
+            self.drop_blob(&hash, changes);
         }
         Ok(())
     }
@@ -153,6 +163,8 @@ impl Blobs {
         for offset in offsets {
             self.chunks.remove(changes, &(*hash, offset));
         }
+        self.total_bytes -= self.heads.get(hash).map_or(0, |head| u64::from(head.total));
+        self.unfinished.remove(hash);
         self.heads.remove(changes, hash);
     }
 

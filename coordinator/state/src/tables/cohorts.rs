@@ -208,6 +208,14 @@ impl Cohorts {
             })
     }
 
+    /// Like [`Self::select`], among one exam's cohorts.
+    pub(crate) fn select_in(&self, exam: ExamId, is_wanted: impl Fn(&Cohort<'_>) -> bool) -> RoaringBitmap {
+        self.of_exam(exam)
+            .filter(is_wanted)
+            .map(|cohort| cohort.ids)
+            .union()
+    }
+
     pub(crate) fn select(&self, is_wanted: impl Fn(&Cohort<'_>) -> bool) -> RoaringBitmap {
         self.iter().filter(is_wanted).map(|cohort| cohort.ids).union()
     }

@@ -15,6 +15,7 @@ mod hosts;
 mod joins;
 mod left;
 mod lost;
+mod paper_index;
 mod papers;
 mod reopenings;
 mod replacements;
@@ -60,6 +61,7 @@ use self::{amendments::Amendments, certificates::AuthoritiesRow, reopenings::Reo
 use crate::{
     model::{bounds::Capacity, effects::Changes, rejection::Rejection},
     storage::{
+        paged_table::{PagedTable, Paging},
         row::Number,
         table::{Table, Tag},
     },
@@ -87,8 +89,9 @@ pub(crate) struct Registry {
     pub(crate) hosts: Table<Newcomer, HostsRow>,
     /// The elective items of each paper, keyed by the hash of the sealed paper.
     pub(crate) electives: Table<Hash, ElectiveItems>,
-    pub(crate) papers: Table<PaperRef, PaperRow>,
-    pub(crate) answer_keys: Table<(PaperRef, KeyVersion), AnswerKeyRow>,
+    pub(crate) papers: PagedTable<PaperRef, PaperRow>,
+    pub(crate) paper_index: paper_index::PaperIndex,
+    pub(crate) answer_keys: PagedTable<(PaperRef, KeyVersion), AnswerKeyRow>,
     pub(crate) sittings: Table<SittingId, SittingRow>,
     /// The sittings that nodes have but the centre lost when it was restored from a backup.
     pub(crate) lost: Table<SittingId, Sitting>,
@@ -137,8 +140,9 @@ impl Registry {
             joins: Table::new(Tag::Joins),
             hosts: Table::new(Tag::Hosts),
             electives: Table::new(Tag::Electives),
-            papers: Table::new(Tag::Papers),
-            answer_keys: Table::new(Tag::AnswerKeys),
+            papers: PagedTable::with_paging(Tag::Papers, Paging::PAPERS),
+            paper_index: paper_index::PaperIndex::default(),
+            answer_keys: PagedTable::with_paging(Tag::AnswerKeys, Paging::PAPERS),
             sittings: Table::new(Tag::Sittings),
             lost: Table::new(Tag::Lost),
             releases: Table::new(Tag::Releases),

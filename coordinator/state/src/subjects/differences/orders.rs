@@ -21,11 +21,8 @@ impl State {
     }
 
     pub(super) fn open_exams_with_orders(&self) -> Vec<ExamId> {
-        let has_orders = |exam: &ExamId| {
-            self.orders_of(*exam).next().is_some() || self.adjustments_of(*exam).next().is_some()
-        };
-        let found = self.exams_where(|exam| has_orders(&exam) && self.editions(exam).next().is_none());
-        found.into_iter().map(crate::exam::Exam::id).collect()
+        let all = self.exams_with_orders().into_iter();
+        all.filter(|exam| self.editions(*exam).next().is_none()).collect()
     }
 
     /// Withdraws pending requests for orders about any candidate whose identity the current command has changed.

@@ -308,7 +308,7 @@ impl State {
         else {
             return Ok(());
         };
-        let mut timetable = self.timetable_for(exam);
+        let mut timetable = self.timetable_among(exam, self.candidates_in(exam, None));
         for terms in terms {
             timetable.put(terms);
         }
@@ -338,11 +338,11 @@ impl State {
             return Ok(None);
         };
         let exam = self.exam_named(name)?.id();
-        let timetable = self.timetable_for(exam);
+        let timetable = self.timetable_of(self.sittings_in(Some(exam)));
         self.registry.check_sitting(new)?;
         let sitting = new.clone().numbered(SittingId(0));
         self.check_exam_times(&self.all_terms(&sitting).collect::<Vec<_>>())?;
-        let without = self.registry.cohorts.select(|cohort| {
+        let without = self.registry.cohorts.select_in(exam, |cohort| {
             cohort.group == Group::Exam(exam, None) && new.districts.contains(&cohort.district)
         });
         let sittings = without.into_iter().map(CandidateId).filter_map(|id| {

@@ -11,8 +11,8 @@ use super::{DrawnSeat, Entry, PersonRow, Slot, Timetable, application_key, pages
 use crate::{
     model::{
         bounds::{
-            NAME_BYTES_MAX, PREFERENCES_MAX, REGISTRATIONS_MAX, SEAT_BYTES_MAX, SEATS_PER_COMMAND_MAX,
-            TITLE_BYTES_MAX, check_choices, check_seat, count_within, optional_text, text,
+            NAME_BYTES_MAX, PREFERENCES_MAX, SEAT_BYTES_MAX, SEATS_PER_COMMAND_MAX, TITLE_BYTES_MAX,
+            check_choices, check_seat, count_within, optional_text, text,
         },
         effects::{Changes, Outcome},
         rejection::Rejection,
@@ -144,7 +144,8 @@ impl State {
     ) -> Result<Patched, Rejection> {
         self.known_exam(exam)?;
         count_within("registrations in one import", entries.len(), ROSTER_PAGE_MAX)?;
-        let (timetable, mut all) = (self.timetable_for(exam), Patched::new());
+        let timetable = self.timetable_among(exam, entries.iter().map(|entry| entry.id));
+        let mut all = Patched::new();
         let (mut numbers, mut applications) = (BTreeSet::new(), BTreeSet::new());
         for Entry { id, code_hash, patch } in entries {
             let refused = |why: String| Rejection::Invalid(format!("candidate {id}: {why}"));
@@ -168,7 +169,7 @@ impl State {
         count_within(
             "registrations",
             self.registrations_ever() + new,
-            REGISTRATIONS_MAX,
+            self.registry.capacity().registrations,
         )?;
         let moved = all.iter().filter(|(id, new)| {
             held(id).is_none_or(|row| row.removed.is_none() && new.may_clash_unlike(&row.registration))

@@ -65,7 +65,23 @@ impl State {
         self.timetable_of(self.active_sittings_with(Some(exam)))
     }
 
-    fn timetable_of<'a>(&'a self, sittings: impl Iterator<Item = &'a Sitting>) -> Timetable {
+    /// Builds the timetable that checks of these people in `exam` need. A test has no seats, so only its people's
+    /// other exams can clash with it, however many tests are held at the same time.
+    pub fn timetable_among(&self, exam: ExamId, people: impl IntoIterator<Item = CandidateId>) -> Timetable {
+        if self.level() < 13 || !self.is_examiners_exam(Some(exam)) || self.seated_count(exam) > 0 {
+            return self.timetable_for(exam);
+        }
+        let active = &self.registry.active;
+        let theirs = people.into_iter().flat_map(|id| self.exams_of(id)).copied();
+        let exams: BTreeSet<ExamId> = theirs
+            .filter(|other| active.tests.contains(other) || active.exams.contains(other))
+            .chain([exam])
+            .collect();
+        self.timetable_of(exams.into_iter().flat_map(|exam| self.sittings_in(Some(exam))))
+    }
+
+    /// Builds the timetable of these sittings alone.
+    pub fn timetable_of<'a>(&'a self, sittings: impl Iterator<Item = &'a Sitting>) -> Timetable {
         let mut timetable = Timetable::default();
         for sitting in sittings {
             let Some(exam) = sitting.exam() else { continue };

@@ -25,7 +25,7 @@ impl State {
     /// sitting takes no day unless those nodes serve one of its candidates.
     pub fn board_days(&self, district: DistrictId, from: Instant, until: Instant) -> BTreeSet<Day> {
         let own = self
-            .active_sittings()
+            .board_sittings()
             .filter(|one| one.districts.contains(&district) && self.claims_its_days(one));
         let held = own
             .map(|one| self.terms(one, district))

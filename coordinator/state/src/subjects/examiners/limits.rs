@@ -15,7 +15,7 @@ use crate::{
     SubjectCommand,
     model::{
         act::{Act, Change},
-        bounds::{DECIDED_ITEMS_MAX, REGISTRATIONS_MAX},
+        bounds::DECIDED_ITEMS_MAX,
         command::Command,
         rejection::Rejection,
     },
@@ -85,22 +85,19 @@ impl State {
         let uploads = ("uploaded papers", own.blobs.len(), capacity.papers);
         let sittings = ("sittings", registry.sittings.len(), capacity.sittings);
         let numbers = ("lists", own.numbers.len(), 10 * capacity.exams);
-        let people = ("registrations", self.registrations_ever(), REGISTRATIONS_MAX);
+        let people = ("registrations", self.registrations_ever(), capacity.registrations);
         let draws = || {
             let newest = self.paper_draws().next_back().map_or(0, |(number, _)| number);
             ("draws", newest as usize, capacity.papers)
         };
-        let bytes = || {
-            let sealed = self.blobs.heads.values().map(|head| head.total as usize);
-            (
-                "sealed papers",
-                sealed.sum::<usize>(),
-                capacity.blobs_bytes as usize,
-            )
-        };
+        let bytes = (
+            "sealed papers",
+            self.blobs.total_bytes as usize,
+            capacity.blobs_bytes as usize,
+        );
         match command {
             _ if adds_sitting(command) => vec![sittings],
-            Command::PutBlob { offset: 0, .. } => vec![bytes()],
+            Command::PutBlob { offset: 0, .. } => vec![bytes],
             Command::PublishPaper { .. } => vec![papers],
             Command::AssignMarks { .. } => {
                 vec![(
@@ -115,7 +112,7 @@ impl State {
             Command::Subject(SubjectCommand::Exam(ExamCommand::Register(..))) => vec![people],
             Command::Subject(SubjectCommand::Examiners(command)) => match command {
                 ExaminerCommand::Create(new) => {
-                    let count = registry.active.exams.len() + registry.active.retired.len();
+                    let count = registry.active.exam_count();
                     let nodes = self.nodes_at(new.district.into());
                     let logs = nodes.map(|(node, _)| self.logs_of(node).count()).max();
                     let logs = ("an exam server's logs", logs.unwrap_or(0), capacity.logs_per_node);
@@ -128,13 +125,13 @@ impl State {
                         numbers,
                         people,
                         draws(),
-                        bytes(),
+                        bytes,
                         logs,
                     ]
                 }
                 ExaminerCommand::OwnBlob(..) => vec![papers, uploads],
                 ExaminerCommand::ReserveNumbers(..) => vec![numbers, people],
-                ExaminerCommand::Draw(..) => vec![papers, draws(), bytes()],
+                ExaminerCommand::Draw(..) => vec![papers, draws(), bytes],
                 _ => Vec::new(),
             },
             _ => Vec::new(),

@@ -105,6 +105,27 @@ impl State {
         self.check_district_of_test(&stamped.command)
     }
 
+    /// Returns the exams that a command names by themselves, a sitting or a paper. Returns `None` for a command that no
+    /// examiner may issue, because nothing lists what that changes.
+    pub(crate) fn exams_named_by(&self, command: &Command) -> Option<BTreeSet<ExamId>> {
+        let mut exams = BTreeSet::new();
+        for thing in things_of(command) {
+            match thing {
+                Thing::Exam(exam) => exams.extend([exam]),
+                Thing::Sitting(sitting) => {
+                    exams.extend(self.sitting(sitting).and_then(protocol::sitting::Sitting::exam))
+                }
+                Thing::Paper(paper) => exams.extend(
+                    self.sittings_on(paper)
+                        .filter_map(protocol::sitting::Sitting::exam),
+                ),
+                Thing::Forbidden => return None,
+                _ => {}
+            }
+        }
+        Some(exams)
+    }
+
     /// Applies the fourth rule. `examiner` is the command's author.
     fn check_numbers(&self, examiner: Option<ExaminerId>, command: &Command) -> Result<(), Rejection> {
         let is_others = |id| examiner.is_some_and(|own| !self.issues_slip(own, id));

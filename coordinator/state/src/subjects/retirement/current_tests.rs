@@ -85,7 +85,7 @@ impl State {
         };
         let current = &mut self.subjects.retirements.current_tests;
         current.put(changes, (district, exam), row);
-        self.registry.index_active_exam(exam);
+        self.index_exam(exam);
     }
 
     /// Returns the test whose people, sittings or closings a command changes. Its nodes must then have that test.
@@ -175,9 +175,7 @@ impl State {
         for exam in over {
             let rows = &mut self.subjects.retirements.current_tests;
             rows.remove(changes, &(district, exam));
-            if self.is_examiners_exam(Some(exam)) {
-                self.registry.index_retired_exam(exam);
-            }
+            self.index_exam(exam);
         }
         let list = RetiredTests::new(before, current.into_iter().collect());
         let revision = self.registry.bump(changes);
@@ -187,13 +185,23 @@ impl State {
 
     /// Rebuilds the registry's index of active exams after a restore. The sittings must be indexed already.
     pub(crate) fn index_active_exams(&mut self) {
-        let all: Vec<ExamId> = self.exams().into_iter().map(Exam::id).collect();
-        for exam in all {
-            if self.is_examiners_exam(Some(exam)) && !self.is_current_test(exam) {
-                self.registry.index_retired_exam(exam);
-            } else {
-                self.registry.index_active_exam(exam);
-            }
+        for exam in self.unsorted_exams().map(Exam::id).collect::<Vec<_>>() {
+            self.index_exam(exam);
+        }
+    }
+
+    fn index_exam(&mut self, exam: ExamId) {
+        if !self.is_examiners_exam(Some(exam)) {
+            self.registry.index_active_exam(exam);
+        } else if self.is_current_test(exam) {
+            self.registry.index_current_test(exam);
+        } else {
+            self.registry.index_retired_test(exam);
+            let open = self
+                .sittings_in(Some(exam))
+                .filter(|one| self.may_have_shortfall(one));
+            let open: Vec<_> = open.map(|one| one.id).collect();
+            self.registry.active.lingering.0.extend(open);
         }
     }
 

@@ -175,6 +175,10 @@ impl Folded {
         all.copied()
     }
 
+    pub(crate) fn has_sitting(&self, sitting: SittingId) -> bool {
+        self.evicted.answered.contains_key(&sitting) || self.answered.contains_key(&sitting)
+    }
+
     pub(crate) fn unreadable(&self) -> u64 {
         self.unreadable
     }

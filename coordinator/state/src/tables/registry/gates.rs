@@ -146,10 +146,14 @@ impl Registry {
             }
             both.into_iter().map(CandidateId).collect()
         };
-        let all = self
-            .sittings
-            .values()
-            .map(|row| (&row.sitting, shared(&row.sitting)));
+        // From level 13, retired tests no longer count, as in the timetable's checks.
+        let rows: Vec<&SittingRow> = if self.level.get(&()) >= Some(&13) {
+            self.active_sittings_with(own.first().and_then(|one| one.exam))
+                .collect()
+        } else {
+            self.sittings.values().collect()
+        };
+        let all = rows.into_iter().map(|row| (&row.sitting, shared(&row.sitting)));
         all.filter(|(_, candidates)| !candidates.is_empty()).collect()
     }
 
@@ -172,6 +176,7 @@ impl Registry {
             self.gates
                 .checks
                 .put(changes, check.paper, CheckRow { check, revision });
+            self.paper_index.unchecked.remove(&check.paper);
         }
         Ok(Outcome::Done)
     }

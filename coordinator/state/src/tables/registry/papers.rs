@@ -87,6 +87,9 @@ impl Registry {
             key_version: KeyVersion(1),
         };
         self.papers.put(changes, expected, row);
+        self.paper_index.blobs.insert(expected, new.blob);
+        self.paper_index.unreleased.insert(expected);
+        self.paper_index.unchecked.insert(expected);
         self.put_key(expected, KeyVersion(1), new.wrapped_answer_key, at, changes);
         Ok(Outcome::Paper(expected))
     }
@@ -165,6 +168,7 @@ impl Registry {
                     at,
                 };
                 self.releases.put(changes, paper, row);
+                self.paper_index.unreleased.remove(&paper);
             }
         }
         Ok(Outcome::Done)

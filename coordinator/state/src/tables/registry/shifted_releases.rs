@@ -24,7 +24,9 @@ impl Registry {
                 .schedules
                 .get(&paper)
                 .filter(|_| !self.releases.contains(&paper))?;
-            let sittings = self.sittings.values().filter(|row| row.sitting.paper == paper);
+            let sittings = self
+                .sittings_on_any_version(paper.paper)
+                .filter(|row| row.sitting.paper == paper);
             let all = sittings.flat_map(|row| {
                 // Include the changed sites, because `all_terms` does not list a venue before its first change.
                 let sites = amendments

@@ -94,9 +94,7 @@ impl Registry {
         // An adopted sitting was indexed outside any exam.
         self.sittings_by_exam.remove(&(None, id));
         self.sittings_by_exam.insert((exam, id));
-        if exam.is_none_or(|exam| !self.active.retired.contains(&exam)) {
-            self.active.sittings.insert(id);
-        }
+        self.active.index_sitting(id, exam);
         self.sittings_by_paper.insert((row.sitting.paper.paper, id));
         if let Some(exam) = exam.filter(|_| !self.amendments.replacements.contains(&id)) {
             self.shifts.entry(exam).or_default().insert(id);

@@ -1,6 +1,6 @@
 //! Runs slow work off the async runtime's threads, and streams long CSV tables as they are produced.
 
-use std::iter;
+use std::{iter, panic::resume_unwind, thread};
 
 use import::spreadsheet;
 use ops_api::{
@@ -16,6 +16,32 @@ pub(crate) type Rows = Result<Vec<Vec<String>>, ChunkError>;
 /// Runs `work` on a thread that may block.
 pub async fn run<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Result<T, ServiceError> {
     daemon::blocking::spawn(work).await.map_err(ServiceError::fault)
+}
+
+/// Runs `work` on each item, on several threads, and yields the outcomes in the items' order. Only a few outcomes are in
+/// memory at a time. Blocks the thread.
+pub(crate) fn map_in_parallel<T: Sync, R: Send>(
+    items: &[T],
+    work: impl Fn(&T) -> R + Sync,
+) -> impl Iterator<Item = R> {
+    const THREADS_MAX: usize = 4;
+    const ITEMS_PER_THREAD: usize = 16;
+    let threads = thread::available_parallelism()
+        .map_or(1, usize::from)
+        .min(THREADS_MAX);
+    items.chunks(threads * ITEMS_PER_THREAD).flat_map(move |some| {
+        let map = |share: &[T]| share.iter().map(&work).collect::<Vec<_>>();
+        let mut shares = some.chunks(ITEMS_PER_THREAD);
+        let own = shares.next().unwrap_or_default();
+        thread::scope(|scope| {
+            let others: Vec<_> = shares.map(|share| scope.spawn(move || map(share))).collect();
+            let mut all = map(own);
+            for other in others {
+                all.extend(other.join().unwrap_or_else(|panic| resume_unwind(panic)));
+            }
+            all
+        })
+    })
 }
 
 pub(crate) fn split<T>(list: Vec<T>, at_once: usize) -> impl Iterator<Item = Vec<T>> {

@@ -73,6 +73,9 @@ pub struct Attempt {
     pub(crate) working_seconds: Option<u32>,
     /// Whether a person handed the attempt in, and not the deadline. If so, no later answers can exist.
     pub is_handed_in_by_person: bool,
+    /// Whether late answers may exist that do not count. A sheet does not tell whether some came after an invigilator's
+    /// hand-in.
+    pub may_lack_late_answers: bool,
     /// Where the attempt was sat. `None` in format 1.
     pub place: Option<Location>,
 }
@@ -115,6 +118,8 @@ struct AttemptLine<'a> {
     other: BTreeMap<ItemNo, Vec<Option<Response>>>,
     working_seconds: Option<u32>,
     receipt: Option<ReceiptLine>,
+    counts_late: bool,
+    late_items: u16,
     #[serde(borrow)]
     place: Option<PlaceLine<'a>>,
 }
@@ -255,6 +260,9 @@ impl TableBuilder {
             choices: one.choices.bytes().map(digit).collect(),
             other: one.other,
             working_seconds: one.working_seconds,
+            may_lack_late_answers: !one.counts_late
+                && (one.late_items > 0
+                    || one.receipt.as_ref().map(|receipt| receipt.by) == Some(SubmittedBy::Invigilator)),
             is_handed_in_by_person: one
                 .receipt
                 .is_some_and(|receipt| receipt.by != SubmittedBy::Deadline),

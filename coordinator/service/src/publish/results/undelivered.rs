@@ -36,7 +36,7 @@ struct Missing {
 pub(super) fn add(service: &Service, sheets: &Sheets, decisions: &mut Decisions) -> Result<(), ServiceError> {
     let originals: Vec<Sitting> = service.centre.read(|state| {
         let closed = state
-            .originals()
+            .originals_in(sheets.exam)
             .filter(|one| decisions.sittings.contains_key(&one.id));
         closed.filter(|one| state.tracks(one)).cloned().collect()
     });

@@ -48,7 +48,7 @@ pub(in crate::publish::results) fn of(
     let key = (sheets.exam, sheets.editions.len(), arrivals);
     service.result_caches.left_out.get(key, || {
         let mut found = AllLeftOut::new();
-        let mut doubtful = doubtful_on_sheets(service, sheets)?;
+        let mut doubtful = doubtful_on_sheets(sheets);
         for &sitting in closed.keys() {
             let mut who = doubtful.remove(&sitting).unwrap_or_default();
             service.centre.read(|state| {
@@ -74,22 +74,16 @@ pub(in crate::publish::results) fn of(
 }
 
 /// Returns, for each sitting, the candidates whose sheets may leave late answers out or have no name.
-fn doubtful_on_sheets(
-    service: &Service,
-    sheets: &Sheets,
-) -> Result<BTreeMap<SittingId, BTreeSet<CandidateId>>, ServiceError> {
+fn doubtful_on_sheets(sheets: &Sheets) -> BTreeMap<SittingId, BTreeSet<CandidateId>> {
     let mut all = BTreeMap::<_, BTreeSet<_>>::new();
     for (entry, person) in sheets.table.entries().iter().zip(&sheets.names) {
-        for attempt in sheets.sheet(service, entry.candidate)?.attempts {
-            // A sheet does not tell whether answers came after an invigilator's hand-in.
-            let by = attempt.receipt.as_ref().map(|receipt| receipt.by);
-            let may_lack_some = attempt.late_items > 0 || by == Some(SubmittedBy::Invigilator);
-            if person.name.is_empty() || (may_lack_some && !attempt.counts_late) {
+        for attempt in &entry.attempts {
+            if person.name.is_empty() || attempt.may_lack_late_answers {
                 all.entry(attempt.sitting).or_default().insert(entry.candidate);
             }
         }
     }
-    Ok(all)
+    all
 }
 
 fn compare(

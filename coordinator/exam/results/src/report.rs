@@ -13,7 +13,7 @@ mod people;
 pub mod topics;
 
 pub use self::{
-    builder::{Builder, Member},
+    builder::{Builder, Member, RoundEntry},
     figures::{ANSWERS_MIN, Figure, GROUPS_MAX, Group, Grouping, LeftOut, QUESTIONS_MIN, Report, ReportRow},
     marks::{OwnTopic, PaperFacts, own_topics},
     marks_only::{ShownParts, shown_parts},

@@ -7,7 +7,7 @@ use protocol::{exam::ExamId, ids::CandidateId};
 use state::{State, examiners::ExaminerId, rounds::RoundId};
 
 pub(crate) use crate::publish::results::standings::{Source, Standing, in_test};
-use crate::{Service, ServiceError};
+use crate::{Service, ServiceError, blocking};
 
 /// A person's standing in a round, and the test that it comes from.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -81,8 +81,9 @@ pub(crate) fn best_in(
     source: Source,
 ) -> Result<BTreeMap<CandidateId, InRound>, ServiceError> {
     let mut all = BTreeMap::<_, InRound>::new();
-    for (round, exam) in tests {
-        let mut own = in_test(service, exam, source)?;
+    let each = blocking::map_in_parallel(&tests, |(_, exam)| in_test(service, *exam, source));
+    let each: Vec<_> = each.collect::<Result<_, _>>()?;
+    for ((round, exam), mut own) in tests.into_iter().zip(each) {
         service.centre.read(|state| {
             let row = state
                 .programme_of(exam)

@@ -30,6 +30,17 @@ pub struct Member<'a> {
     pub batch: (SittingId, &'a Group),
     /// The further columns of a test's list, as pairs of header and value.
     pub columns: &'a [(String, String)],
+    /// `None` unless the report is on a programme's rounds.
+    pub round: Option<RoundEntry<'a>>,
+}
+
+/// What a programme adds to an entry. A person's entries in a round and its repeats become one, with their best marks.
+/// Batches are told apart by their names, because each round has other sittings.
+#[derive(Debug, Clone, Copy)]
+pub struct RoundEntry<'a> {
+    pub number: u16,
+    /// Empty if the list names no trainer.
+    pub trainer: &'a str,
 }
 
 /// Builds one report. Add the exams in the order of their dates.
@@ -46,6 +57,8 @@ pub struct Builder {
     groupings: Vec<Groups>,
     /// The index of each column's grouping, by its folded header.
     by_header: HashMap<String, usize>,
+    /// The index of the grouping by trainer, once an entry has one.
+    trainers: Option<usize>,
 }
 
 #[derive(Debug)]
@@ -59,6 +72,7 @@ struct Groups {
 #[derive(Debug)]
 struct Sat {
     marks: Result<Marks, NoMarks>,
+    round: Option<u16>,
     /// Pairs of the index of a grouping and the index of the group in it.
     groups: Box<[(u32, u32)]>,
 }
@@ -93,6 +107,19 @@ fn named(name: &str) -> Group {
     }
 }
 
+/// Compares the shares of the maximum. Any marks are better than none, and marks that may still come than an absence.
+fn is_better(columns: &Columns, one: &Result<Marks, NoMarks>, other: &Result<Marks, NoMarks>) -> bool {
+    let times_max = |earned: &Marks, of: &Marks| {
+        let max = columns.layouts[of.layout].parts[TOTAL].max.0.max(1);
+        i128::from(earned.earned[TOTAL].0) * i128::from(max)
+    };
+    match (one, other) {
+        (Ok(one), Ok(other)) => times_max(one, other) > times_max(other, one),
+        (Ok(_) | Err(NoMarks::Unmarked), Err(_)) => true,
+        (Err(_), _) => false,
+    }
+}
+
 impl Builder {
     /// `kind` is the kind of tag that the topics are. If it is empty, the report has only totals.
     pub fn new(kind: &str, matching: Matching) -> Self {
@@ -107,6 +134,7 @@ impl Builder {
                 .map(|name| Groups::new(name.into()))
                 .into(),
             by_header: HashMap::new(),
+            trainers: None,
         }
     }
 
@@ -143,7 +171,12 @@ impl Builder {
             }
             let (label, own) = &mut self.all[person];
             (label.name, label.detail) = (name.into(), if id.is_empty() { roll } else { id }.into());
-            own.push(Sat { marks, groups });
+            let round = member.round.map(|round| round.number);
+            let marks = match own.pop_if(|last| round.is_some() && last.round == round) {
+                Some(earlier) if !is_better(&self.columns, &marks, &earlier.marks) => earlier.marks,
+                Some(_) | None => marks,
+            };
+            own.push(Sat { marks, round, groups });
         }
         self.exams += 1;
         Ok(())
@@ -151,6 +184,10 @@ impl Builder {
 
     fn groups_of(&mut self, member: &Member<'_>) -> Box<[(u32, u32)]> {
         let (district, (sitting, batch)) = (member.listing.district, member.batch);
+        let batch_key = match member.round {
+            Some(_) => format!("{}\n{}", batch.name, batch.detail),
+            None => sitting.to_string(),
+        };
         let mut all = vec![
             (
                 DISTRICTS as u32,
@@ -158,9 +195,17 @@ impl Builder {
             ),
             (
                 BATCHES as u32,
-                self.groupings[BATCHES].index_of(sitting.to_string(), || batch.clone()),
+                self.groupings[BATCHES].index_of(batch_key, || batch.clone()),
             ),
         ];
+        if let Some(RoundEntry { trainer, .. }) = member.round.filter(|round| !round.trainer.is_empty()) {
+            let index = *self.trainers.get_or_insert_with(|| {
+                self.groupings.push(Groups::new(Grouping::TRAINER.into()));
+                self.groupings.len() - 1
+            });
+            let group = self.groupings[index].index_of(trainer.to_owned(), || named(trainer));
+            all.push((index as u32, group));
+        }
         for (header, value) in member.columns.iter().filter(|(_, value)| !value.is_empty()) {
             let index = *self.by_header.entry(fold(header)).or_insert_with(|| {
                 let name = format!("{}{header}", Grouping::COLUMN_PREFIX);
@@ -175,7 +220,7 @@ impl Builder {
         all.into()
     }
 
-    /// Returns the report of all marks in all exams. Without a `grouping`, it takes the first of district, batch and person that
+    /// Returns the report of all marks in all exams. Without a `grouping`, it takes the first of district, trainer, batch and person that
     /// divides the people.
     pub fn shares(&self, grouping: Option<&str>) -> Result<Report, Error> {
         let (mut left_out, mut counted) = (LeftOut::default(), Vec::new());

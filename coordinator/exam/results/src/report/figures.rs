@@ -44,12 +44,12 @@ pub struct Report {
     pub with_other_name: u32,
 }
 
-/// A way to group people: `district`, `batch`, `person`, or `column:` and the header of a further column of the tests' lists.
+/// A way to group people: `district`, `trainer`, `batch`, `person`, or `column:` and the header of a further column of the lists.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(transparent)]
 pub struct Grouping(pub String);
 
-/// A district, a batch, a person, or the people who have the same value in a column.
+/// A district, a trainer, a batch, a person, or the people who have the same value in a column.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Group {
     /// Empty for everybody, and for the people who have no value in the column.
@@ -106,6 +106,7 @@ pub struct LeftOut {
 
 impl Grouping {
     pub const DISTRICT: &str = "district";
+    pub const TRAINER: &str = "trainer";
     pub const BATCH: &str = "batch";
     pub const PERSON: &str = "person";
     pub(super) const COLUMN_PREFIX: &str = "column:";

@@ -186,6 +186,7 @@ fn builder_of(bank: &[Question], tests: &[&Test]) -> Builder {
                     listing,
                     batch: (SittingId(1), &batch),
                     columns: &[],
+                    round: None,
                 },
             )
         });

@@ -60,6 +60,7 @@ fn report(table: &Table, exam: &Exam) -> Report {
                 listing,
                 batch: (SittingId(1), &batch),
                 columns: &[],
+                round: None,
             },
         )
     });

@@ -185,6 +185,7 @@ fn add(
                 },
                 batch: (sitting, batches.get(&sitting).unwrap_or(&unknown)),
                 columns: &list.columns,
+                round: None,
             };
             Some((place, member))
         });

@@ -116,8 +116,9 @@ impl Builder {
             self.groupings[*grouping].names.len() <= GROUPS_MAX
                 && counted.iter().any(|(sat, _)| sat.group_in(*grouping) != first)
         };
-        [DISTRICTS, BATCHES]
+        [Some(DISTRICTS), self.trainers, Some(BATCHES)]
             .into_iter()
+            .flatten()
             .find(divides)
             .or((self.all.len() > GROUPS_MAX).then_some(DISTRICTS))
     }

@@ -177,6 +177,8 @@ pub enum SubjectCommand {
     OfficerResets(officer_resets::OfficerResetCommand) = 34,
     /// Approves a programme, or looks after its invitations and slips.
     Programmes(programmes::ProgrammeCommand) = 35,
+    /// Imports a programme's list, or changes one of its people.
+    ProgrammeLists(programme_lists::ListCommand) = 36,
 }
 
 impl SubjectCommand {
@@ -218,6 +220,7 @@ impl SubjectCommand {
             Self::Rulings(command) => command,
             Self::OfficerResets(command) => command,
             Self::Programmes(command) => command,
+            Self::ProgrammeLists(command) => command,
         }
     }
 }
@@ -323,6 +326,7 @@ const GOLDEN: &[fn() -> tests::Golden] = &[
     rulings::golden,
     officer_resets::golden,
     programmes::golden,
+    programme_lists::golden,
 ];
 
 #[cfg(test)]

@@ -79,15 +79,21 @@ impl ClassListCommand {
 }
 
 impl State {
-    /// Returns a person's ID and further columns in a test, if its list had any.
+    /// Returns a person's ID and further columns in a test, if its list had any. A programme's test holds no copy of
+    /// them, and follows the programme's list.
     pub fn list_row(&self, exam: ExamId, number: CandidateId) -> Option<&ListRow> {
-        self.subjects.class_lists.rows.get(&(exam, number))
+        let member = self.programme_of(exam).and_then(|own| self.member(own, number));
+        let own = || self.subjects.class_lists.rows.get(&(exam, number));
+        member.map(|member| &member.row).or_else(own)
     }
 
-    /// Returns the person who has this ID in a test that `owner` owns now, unless their number is another owner's.
-    /// Capitals and repeated blanks are ignored.
+    /// Returns the person who has this ID on the list of the programme `owner`, or in a test that `owner` owns now, unless
+    /// their number is another owner's. Capitals and repeated blanks are ignored.
     pub fn person_with_id(&self, owner: ExaminerId, id: &str) -> Option<CandidateId> {
-        let number = *self.subjects.class_lists.people.get(&key_of(owner, id))?;
+        let number = self.indexed_id(owner, id)?;
+        if self.member(owner, number).is_some() {
+            return Some(number);
+        }
         let is_hers = |exam: &ExamId| self.test(*exam).is_some_and(|test| test.owner == owner);
         (self.exams_of(number).iter().any(is_hers) && !self.bars_number(owner, number)).then_some(number)
     }
@@ -103,9 +109,23 @@ impl State {
 
     fn note_id(&mut self, owner: ExaminerId, id: &str, number: CandidateId, changes: &mut Changes) {
         if !id.is_empty() && self.person_with_id(owner, id).is_none() {
-            let people = &mut self.subjects.class_lists.people;
-            people.put(changes, key_of(owner, id), number);
+            self.index_id(owner, id, number, changes);
         }
+    }
+
+    pub(super) fn indexed_id(&self, owner: ExaminerId, id: &str) -> Option<CandidateId> {
+        self.subjects.class_lists.people.get(&key_of(owner, id)).copied()
+    }
+
+    pub(super) fn index_id(
+        &mut self,
+        owner: ExaminerId,
+        id: &str,
+        number: CandidateId,
+        changes: &mut Changes,
+    ) {
+        let people = &mut self.subjects.class_lists.people;
+        people.put(changes, key_of(owner, id), number);
     }
 }
 

@@ -1,17 +1,43 @@
 //! A programme's one list of people. It says who belongs where, and the programme's tests follow it. One ID is one
 //! candidate number for good, which the person gets when the list first names them.
 
+mod command;
+#[cfg(test)]
+mod golden;
+mod members;
+mod staging;
+#[cfg(test)]
+mod tests;
+
+use std::fmt;
+
 use protocol::ids::{CandidateId, DistrictId};
 use serde::{Deserialize, Serialize};
 
+pub use self::command::{ListCommand, ListImport, StagedMember};
+#[cfg(test)]
+pub(crate) use self::golden::golden;
 use super::{class_lists::ListRow, examiner_id::ExaminerId};
 use crate::{
+    model::{
+        bounds::{TITLE_BYTES_MAX, count_within, optional_text, text},
+        rejection::Rejection,
+    },
     state::State,
-    storage::{any_table::tables, paged_table::PagedTable, row::Number, table::Table},
+    storage::{
+        any_table::tables,
+        paged_table::PagedTable,
+        row::{Number, Offset},
+        table::Table,
+    },
 };
 
 /// The maximum number of people on a list, not counting removed ones.
 pub const MEMBERS_MAX: usize = 100_000;
+/// The maximum length of a batch's name: 40 Devanagari letters.
+pub const BATCH_BYTES_MAX: usize = 120;
+/// The maximum extra time in minutes.
+pub const EXTRA_MINUTES_MAX: u16 = 360;
 
 /// One person on a programme's list.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -60,6 +86,39 @@ tables! {
         members: PagedTable<(Number, CandidateId), Member> = PagedTable::new(177_u8),
         /// The ranges of candidate numbers that were reserved for a programme: the first number, then the count.
         numbers: Table<CandidateId, (u32, ExaminerId)> = Table::new(178_u8),
+        /// The import that each programme is staging.
+        drafts: Table<Number, staging::Draft> = Table::new(193_u8),
+        /// The rows of those imports, keyed by the programme and their index.
+        staged: PagedTable<(Number, Offset), StagedMember> = PagedTable::new(194_u8),
+    }
+}
+
+impl Member {
+    /// Checks the lengths of the texts, and the extra time. An error never quotes them.
+    pub fn check(&self) -> Result<(), Rejection> {
+        text("the name", &self.name, TITLE_BYTES_MAX)?;
+        self.row.check()?;
+        text("the ID", &self.row.id, usize::MAX)?;
+        optional_text("the batch", &self.group.batch, BATCH_BYTES_MAX)?;
+        match self.extra_time {
+            ExtraTime::None => Ok(()),
+            ExtraTime::Minutes(minutes) => {
+                count_within("minutes of extra time", minutes.into(), EXTRA_MINUTES_MAX.into())
+            }
+            ExtraTime::Permille(share) => count_within("thousandths of extra time", share.into(), 1000),
+        }
+    }
+}
+
+/// Writes the extra time as a list's cell has it, such as `20 min` or `33.4%`.
+impl fmt::Display for ExtraTime {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match *self {
+            Self::None => Ok(()),
+            Self::Minutes(minutes) => write!(f, "{minutes} min"),
+            Self::Permille(share) if share.is_multiple_of(10) => write!(f, "{}%", share / 10),
+            Self::Permille(share) => write!(f, "{}.{}%", share / 10, share % 10),
+        }
     }
 }
 
@@ -87,6 +146,12 @@ impl State {
     pub fn member(&self, programme: ExaminerId, id: CandidateId) -> Option<&Member> {
         let members = &self.subjects.programme_lists.members;
         members.get(&(Number(programme.0), id))
+    }
+
+    /// Finds a person of a programme's list by their ID, even if they were removed. Capitals and repeated blanks are ignored.
+    pub fn member_with_id(&self, programme: ExaminerId, id: &str) -> Option<(CandidateId, &Member)> {
+        let number = self.indexed_id(programme, id)?;
+        Some((number, self.member(programme, number)?))
     }
 
     /// Returns a programme's people with numbers from `first` on, in ascending order, including removed ones.

@@ -409,6 +409,7 @@ fn things_of_subject(command: &SubjectCommand) -> Vec<Thing<'_>> {
         S::Rulings(RulingCommand::Rule(ruling, _)) => things_of_ruling(ruling),
         S::ShownMarks(command) => vec![command.subject(Exam, Thing::Paper)],
         S::HeldMarks(command) => vec![command.examiners_test().map_or(Forbidden, Exam)],
+        S::ProgrammeLists(command) => vec![New(Side::Examiner(command.programme()))],
         S::Programmes(command) => vec![command.managed().map_or(Forbidden, |id| New(Side::Examiner(id)))],
         S::ClassLists(command) => [Exam(command.exam())]
             .into_iter()

@@ -70,6 +70,8 @@ pub(crate) struct Caches {
     pub(crate) languages: Cache<PaperRef, Vec<String>>,
     pub(crate) questions: crate::prepare::questions::Index,
     pub(crate) exams: Cache<ExamId, ExamDetail>,
+    /// Whether a closed test of a round has a question whose keys disagree.
+    pub(crate) disagreeing_keys: Cache<ExamId, bool>,
     /// Used only for sittings by batch. For an exam, the state has an index of the halls.
     pub(crate) hall_rolls: Cache<SittingId, Vec<HallRoll>>,
     pub(crate) warnings: Cache<ScoreSetKey, Vec<ScoreWarning>>,

@@ -4,7 +4,7 @@ mod arguments;
 mod create;
 mod held_marks;
 mod marks;
-mod view;
+pub(crate) mod view;
 
 use std::path::Path;
 

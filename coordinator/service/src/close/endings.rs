@@ -16,7 +16,7 @@ use papers::plural;
 use protocol::exam::ExamId;
 use state::{State, irregularities::Kind};
 
-pub(crate) use self::automatic::waits_for_examiner;
+pub(crate) use self::automatic::{has_essays, waits_for_examiner};
 use self::{waits::Waits, wording::wait};
 use crate::{
     Caller, Handler, Service, ServiceError, lookup,

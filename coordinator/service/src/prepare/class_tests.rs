@@ -1,7 +1,7 @@
 //! Shortcuts for a class test (an exam made from a class list, with sign-in slips): create it, start it, replace its
 //! paper, end it and hide it. They combine ordinary acts, so the state machine has no special rules for them.
 
-mod attendance;
+pub(crate) mod attendance;
 mod batches;
 mod create;
 mod file;

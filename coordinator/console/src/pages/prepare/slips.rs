@@ -211,7 +211,7 @@ pub(crate) async fn replace_hall_code(cx: Context) -> PageResult {
 }
 
 /// Says how many minutes a share of extra time adds to an attempt, if there is a share.
-pub(super) fn extra_time(duration_ms: u32, permille: u16) -> Option<Text> {
+pub(crate) fn extra_time(duration_ms: u32, permille: u16) -> Option<Text> {
     let minutes = u64::from(duration_ms) * u64::from(permille) / 60_000_000;
     (permille > 0).then(|| t("slips.extra_time").with("minutes", minutes))
 }

@@ -211,7 +211,7 @@ pub(super) fn plan(plan: &ClassTestPlan) -> String {
     )
 }
 
-pub(super) fn slips(slips: &[Slip]) -> String {
+pub(crate) fn slips(slips: &[Slip]) -> String {
     let row = |slip: &Slip| {
         vec![
             slip.id.clone(),

@@ -83,7 +83,7 @@ pub(super) fn undelivered(state: &State, exam: ExamId, now: Instant) -> impl Ite
 }
 
 /// Whether a paper that was sat has a question that is marked by hand. The test must be closed.
-pub(super) fn has_essays(service: &Service, exam: ExamId) -> bool {
+pub(crate) fn has_essays(service: &Service, exam: ExamId) -> bool {
     let sittings: Vec<_> = service
         .centre
         .read(|state| state.sittings_in(Some(exam)).map(|one| one.id).collect());

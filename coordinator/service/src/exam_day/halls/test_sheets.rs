@@ -87,6 +87,22 @@ impl Handler for ReplaceTestCode {
     }
 }
 
+/// Returns a test's sheets from today on, or none once it is closed. The caller must audit that they were read.
+pub(crate) fn of_open_test(
+    service: &Service,
+    caller: &Caller,
+    name: &str,
+) -> Result<Vec<HallSheet>, ServiceError> {
+    let (test, today) = (
+        TestHall::find(service, caller, name)?,
+        service.zone().day(service.now()),
+    );
+    Ok(service.centre.read(|state| {
+        let unclosed = state.unclosed_sittings(test.exam).next();
+        unclosed.map_or_default(|_| test.sheets(state, today))
+    }))
+}
+
 /// Replaces the invigilators' codes of all days on which an examiner's test can still be sat. Other exams have none.
 pub(crate) async fn replace_codes(
     service: &Service,

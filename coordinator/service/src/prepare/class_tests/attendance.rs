@@ -6,7 +6,11 @@ use ops_api::prepare::{
     class_tests::{AwaitedCandidate, BatchAttendance, GetTestAttendance},
     slips::SLIPS_MAX,
 };
-use protocol::{ids::CandidateId, sitting::Sitting, time::Instant};
+use protocol::{
+    ids::{CandidateId, NodeId},
+    sitting::Sitting,
+    time::Instant,
+};
 use state::{RoaringBitmap, State};
 
 use crate::{
@@ -83,14 +87,24 @@ async fn of_batch(
 /// Returns an entry for each site that may hold answers and has no current node: the time up to which its records have
 /// arrived, if that is known. One current node is enough, because it delivers the other nodes' logs too.
 fn stale_sites(state: &State, original: &Sitting, sessions: &Sessions, now: Instant) -> Vec<Option<i64>> {
-    let is_current = |one: &NodeSession| heartbeats::is_connected(one, now) && one.lag_ms < LAG_MS_MAX;
     let mut stale = Vec::new();
     for site in state.shortfalls(original, |terms| terms.opens() <= now) {
-        let heard = || site.nodes.iter().filter_map(|node| sessions.get(node));
-        if !heard().any(is_current) {
-            let times = heard().map(|one| one.last_heard.0.saturating_sub_unsigned(one.lag_ms));
-            stale.push(times.max());
+        let mut heard = site.nodes.iter().filter_map(|node| sessions.get(node));
+        if !heard.any(|one| is_current(one, now)) {
+            stale.push(known_until(&site.nodes, sessions));
         }
     }
     stale
+}
+
+/// Whether a node is connected, and its records arrive without much delay.
+pub(crate) fn is_current(session: &NodeSession, now: Instant) -> bool {
+    heartbeats::is_connected(session, now) && session.lag_ms < LAG_MS_MAX
+}
+
+/// Returns the time up to which the records of a site's `nodes` have arrived, if one of them was ever heard.
+pub(crate) fn known_until(nodes: &[NodeId], sessions: &Sessions) -> Option<i64> {
+    let heard = nodes.iter().filter_map(|node| sessions.get(node));
+    let times = heard.map(|one| one.last_heard.0.saturating_sub_unsigned(one.lag_ms));
+    times.max()
 }

@@ -62,7 +62,7 @@
  *   objecting: "open" | "elsewhere" | "closed", objections: MyObjection[], objections_url: string | null, may_lack_others?: boolean,
  *   takes_sheet_objections: boolean, ended_early: {stage: Stage, announced: number, ended_at: number} | null,
  *   hold: {status: Status, reason: string} | null, orders: OwnOrder[], is_test?: boolean, is_marks_only?: boolean,
- *   hides_ranks?: boolean,
+ *   hides_ranks?: boolean, completion?: Pick<CompletionCheck, "status" | "title">,
  * }} MyExam
  */
 
@@ -95,4 +95,9 @@
  * @typedef {{until: number, particulars: Particulars}} EarlierCertificate
  * @typedef {{particulars: Particulars, result: MyResult, at: number}} MyStatement
  * @typedef {{number: string, check_code: string, portal_url: string, qr: string[], check: CertificateCheck, person: Person}} MyCertificate
+ * @typedef {{
+ *   status: "completed" | "withdrawn", name: string, former_names: string[], id: string, programme: string, title: string, hours: number,
+ *   issued_at: number, withdrawn_at: number | null, checked_at: number, offsets: string,
+ * }} CompletionCheck
+ * @typedef {{number: string, check_code: string, portal_url: string, qr: string[], check: CompletionCheck}} MyCompletion
  */

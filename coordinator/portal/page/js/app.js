@@ -48,7 +48,7 @@ const SCREENS = new Map([
   ["object", later(objections, "showForm")], ["slip", later(objections, "showSlip")], ["objections", later(objections, "showList")],
   ["certificate", later(certificates, "showCertificate")], ["check", later(certificates, "showCheck")],
   ["check-file", later(certificates, "showListCheck")], ["statement", later(certificates, "showStatement")],
-  ["whole-sheet", later(questions, "showWholeSheet")],
+  ["completion", later(certificates, "showCompletion")], ["whole-sheet", later(questions, "showWholeSheet")],
   ["public", later(publications, "showPublic")], ["publication", later(publications, "showPublication")],
 ]);
 

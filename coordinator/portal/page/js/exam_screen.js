@@ -32,7 +32,20 @@ export async function showExams(view) {
   ]);
   return view.show(
     h("h1", {}, say("exam.mine")), h("p", { class: "lead" }, h("bdi", {}, exams[0]?.person.name)), faultOf(view, exams[0]),
-    exams.map(line), districts(view), news(view));
+    completionOf(view, exams[0]), exams.map(line), districts(view), news(view));
+}
+
+/**
+ * The way to a programme's certificate, which comes with the newest exam.
+ * @param {View} view
+ * @param {MyExam} [exam]
+ */
+function completionOf({ say }, exam) {
+  if (!exam?.completion) return null;
+  const { status, title } = exam.completion;
+  if (status === "withdrawn") return h("p", { class: "error", "data-withdrawn": true }, say("completion.yoursWithdrawn"));
+  return outcome("good", h("h2", {}, say("completion.yours")), h("p", {}, h("bdi", {}, title)),
+    link("completion", ["completion"], say("result.certificate"), { class: "button main" }));
 }
 
 /**
@@ -55,6 +68,7 @@ export async function showExam(view, name) {
     h("h1", {}, h("bdi", {}, exam.title)),
     h("p", { class: "lead" }, h("bdi", {}, exam.person.name), " · ", h("bdi", {}, String(exam.person.number))),
     faultOf(view, exam),
+    (await view.exams()).length === 1 && completionOf(view, exam),
     isProvisional && provisionalOf(view, exam),
     exam.result && resultOf(view, exam, exam.result),
     !isProvisional && exam.has_sheet && way("sheet", ["sheet", name], say("sheet.title")),

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { checkRows, readList, reportOf } from "../js/certificate/list.js";
 import { allLines, differences } from "../js/certificate/particulars.js";
+import { checkPath } from "../js/certificate/query.js";
 import { Refused } from "../js/requests.js";
 
 const speaker = { say: (name) => name, language: "en" };
@@ -64,6 +65,19 @@ test("a failure is no verdict, and the next try checks only what is left", async
     await checkRows(rows, ask, () => {});
     assert.ok(asked === 31 && rows.every(({ verdict }) => verdict === "stands"));
   }
+});
+
+test("a certificate of completion in a recruiter's file is never just valid", async () => {
+  const number = "FLN-2027/C-01234-56789-01234";
+  const list = read(`fln-2027 / c 012345678901234,${QUERY.check_code}\nhttps://results.test/#check/${number}/${QUERY.check_code}\n${PAIR}`);
+  assert.deepEqual(list.rows.map(({ query }) => [query.number, checkPath(query)]),
+    [[number, "completions/check"], [number, "completions/check"], [QUERY.number, "certificates/check"]]);
+  const completion = {
+    status: "completed", name: "Asha", former_names: [], id: "T1", programme: "FLN", title: "Reading", hours: 30, issued_at: 0, withdrawn_at: null, checked_at: 0,
+  };
+  await checkRows(list.rows, async (query) => (query.number === number ? completion : check), () => {});
+  assert.deepEqual(list.rows.map(({ verdict }) => verdict), ["completed", "completed", "stands"]);
+  assert.match(reportOf(speaker, list), /"listed\.completed".*"FLN","Reading","30"/u);
 });
 
 test("the report keeps the recruiter's columns, and starts no formula", async () => {

@@ -39,23 +39,41 @@ export async function certificateScreen(view, name) {
     view.replace(["exam", name]);
     return;
   }
-  const { number, check_code: checkCode, portal_url: url, qr, check } = held;
+  const { check } = held;
+  showPaper(view, back(["exam", name], check.title), h("article", { class: "certificate" },
+    h("p", { class: "issuer" }, h("bdi", {}, check.board)),
+    h("h2", {}, say("certificate.title")),
+    h("div", { class: "statement" },
+      h("p", {}, say("certificate.before")), h("p", { class: "holder" }, h("bdi", {}, check.name)),
+      h("p", {}, say("certificate.between")), h("p", { class: "subject" }, h("bdi", {}, check.title))),
+    lineList([...personLines(view, particulars), ...marksLines(view, particulars), ...dateLines(view, check)]),
+    verifyBlock(view, held),
+    h("p", { class: "small-print" }, say("certificate.how"))));
+}
+
+/**
+ * What anybody needs to check a certificate.
+ * @param {import("../view.js").View} view
+ * @param {{number: string, check_code: string, portal_url: string, qr: string[]}} held
+ */
+export const verifyBlock = ({ say }, { number, check_code: checkCode, portal_url: url, qr }) =>
+  h("div", { class: "verify" }, qrOf(qr, say("certificate.qr")), facts([
+    [say("check.number"), h("b", { "data-number": true }, code(number))], [say("check.code"), h("b", { "data-code": true }, code(checkCode))],
+    [say("certificate.where"), code(`${url}/#check`)],
+  ]));
+
+/**
+ * Shows a certificate so that nothing else is printed with it.
+ * @param {import("../view.js").View} view
+ * @param {HTMLElement} wayBack
+ * @param {HTMLElement} paper
+ */
+export function showPaper(view, wayBack, paper) {
+  const { say } = view;
   byId("top").classList.add("no-print");
   view.show(
-    back(["exam", name], check.title),
+    wayBack,
     h("div", { class: "no-print" }, h("h1", {}, say("result.certificate")), button("print", say("paper.print"), () => print(), { class: "main" })),
-    h("article", { class: "certificate" },
-      h("p", { class: "issuer" }, h("bdi", {}, check.board)),
-      h("h2", {}, say("certificate.title")),
-      h("div", { class: "statement" },
-        h("p", {}, say("certificate.before")), h("p", { class: "holder" }, h("bdi", {}, check.name)),
-        h("p", {}, say("certificate.between")), h("p", { class: "subject" }, h("bdi", {}, check.title))),
-      lineList([...personLines(view, particulars), ...marksLines(view, particulars), ...dateLines(view, check)]),
-      h("div", { class: "verify" }, qrOf(qr, say("certificate.qr")), facts([
-        [say("check.number"), h("b", { "data-number": true }, code(number))], [say("check.code"), h("b", { "data-code": true }, code(checkCode))],
-        [say("certificate.where"), code(`${url}/#check`)],
-      ])),
-      h("p", { class: "small-print" }, say("certificate.how"))),
-    h("p", { class: "hint no-print" }, say("certificate.hint")),
+    paper, h("p", { class: "hint no-print" }, say("certificate.hint")),
   );
 }

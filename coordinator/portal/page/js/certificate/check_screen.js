@@ -5,7 +5,8 @@ import { contact } from "../contact.js";
 import { complaint, outcome, way } from "../pieces.js";
 import { isRefused } from "../requests.js";
 import { hashOf } from "../routes.js";
-import { WHOLE_NUMBER, plainNumber, queryOf } from "./query.js";
+import { showCompletionVerdict } from "./completion.js";
+import { WHOLE_NUMBER, checkPath, isCompletion, plainNumber, queryOf } from "./query.js";
 import { showVerdict } from "./verdict.js";
 
 /** @import {View} from "../view.js" */
@@ -26,10 +27,12 @@ export async function checkScreen(view, ...parts) {
     return;
   }
   try {
-    showVerdict(view, query, await view.ask("certificates/check", { method: "POST", body: query }));
+    const show = isCompletion(query.number) ? showCompletionVerdict : showVerdict;
+    show(view, query, await view.ask(checkPath(query), { method: "POST", body: query }));
   } catch (error) {
     if (!isRefused(error, "not-found") && !isRefused(error, "invalid")) throw error;
-    const told = outcome("bad", h("h1", {}, say("check.unknown")), h("p", {}, say("check.unknownAdvice")), contact(view));
+    const advice = isCompletion(query.number) ? h("p", {}, say("completion.unknownAdvice")) : [h("p", {}, say("check.unknownAdvice")), contact(view)];
+    const told = outcome("bad", h("h1", {}, say("check.unknown")), advice);
     view.show(h("div", { "data-check": "unknown" }, told), formOf(view, number, checkCode));
   }
 }
@@ -50,7 +53,7 @@ function formOf(view, number, checkCode) {
     event.preventDefault();
     const typed = plainNumber(first.value).split("/");
     if (typed.length < 2) return tell(say("check.numberNeeded"), first);
-    if (!WHOLE_NUMBER.test(typed.join("/"))) return tell(say("check.digitsNeeded"), first);
+    if (!WHOLE_NUMBER.test(typed.join("/"))) return tell(say(isCompletion(typed.join("/")) ? "completion.digitsNeeded" : "check.digitsNeeded"), first);
     if (codeProblem(plainCode(second.value))) return tell(say("check.codeNeeded"), second);
     const hash = hashOf(["check", ...typed, plainCode(second.value)]);
     return location.hash === hash ? view.shell.redraw() : location.assign(hash);

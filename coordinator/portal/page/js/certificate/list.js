@@ -3,16 +3,16 @@
 // Each row is an ordinary check. So a file buys no cheaper guesses than typing does, and its other columns never leave the browser.
 import { timeOf } from "../format.js";
 import { isRefused } from "../requests.js";
-import { allLines, dateLines, differences } from "./particulars.js";
+import { allLines, completionLines, dateLines, differences } from "./particulars.js";
 import { queryOf, verdictOf } from "./query.js";
 
 /**
- * @import {CertificateCheck} from "../api.js"
+ * @import {CertificateCheck, CompletionCheck} from "../api.js"
  * @import {Line, Speaker} from "./particulars.js"
  * @import {Query, Verdict} from "./query.js"
  *
  * `no` counts as a spreadsheet does. `repeats` is the first row with the same number and code.
- * @typedef {{no: number, cells: string[], query: Query | null, repeats?: Row, verdict: Verdict, check?: CertificateCheck}} Row
+ * @typedef {{no: number, cells: string[], query: Query | null, repeats?: Row, verdict: Verdict, check?: CertificateCheck | CompletionCheck}} Row
  * @typedef {{header: string[], rows: Row[]}} List
  */
 
@@ -42,7 +42,7 @@ function parse(text, separator) {
  * @param {number} at
  */
 function queryAt(cells, at) {
-  const address = /#check\/([^/]+\/\d+)\/([\w-]+)$/u.exec(cells[at]);
+  const address = /#check\/([^/]+\/C?[\d-]+)\/([\w-]+)$/u.exec(cells[at]);
   if (address) return queryOf(address[1], address[2]);
   return cells[at].includes("/") ? queryOf(cells[at], cells[at + 1] ?? "") : null;
 }
@@ -89,7 +89,7 @@ export function readList(bytes) {
 /**
  * Checks the rows that are still unchecked. After a failure it keeps what it has and throws, so another call goes on from there.
  * @param {Row[]} rows
- * @param {(query: Query | null) => Promise<CertificateCheck>} ask
+ * @param {(query: Query | null) => Promise<CertificateCheck | CompletionCheck>} ask
  * @param {(done: number) => void} tellProgress
  */
 export async function checkRows(rows, ask, tellProgress) {
@@ -129,8 +129,9 @@ function reportLines(speaker, { query, verdict, repeats, check }) {
     [say("check.number"), query?.number ?? ""], [say("list.verdict"), say(`listed.${verdict}`)], [say("list.repeats"), String(repeats?.no ?? "")],
   ];
   if (!check) return lines;
-  const { particulars } = check;
   lines.push([say("check.at"), timeOf(check.checked_at, language)], [say("person.name"), check.name]);
+  if ("programme" in check) return [...lines, ...completionLines(speaker, check)];
+  const { particulars } = check;
   if (!particulars) return lines;
   const earlier = check.earlier.map((each) =>
     differences(speaker, each.particulars, particulars).map(({ label, was }) => `${label}: ${was || "—"}`).join(", "));

@@ -4,6 +4,7 @@ import { contact } from "../contact.js";
 import { countOf, shortened } from "../format.js";
 import { back, badge, code, complaint, download, facts, link } from "../pieces.js";
 import { LIST_BYTES_MAX, LIST_ROWS_MAX, checkRows, readList, reportOf } from "./list.js";
+import { checkPath } from "./query.js";
 import { VERDICT_TONES } from "./verdict.js";
 
 /**
@@ -46,7 +47,7 @@ async function run(view, list) {
   const progress = h("p", {});
   view.show(h("h1", {}, say("list.title")), progress);
   const failure = await view.awaits(checkRows(rows,
-    (body) => view.ask("certificates/check", { method: "POST", body }),
+    (body) => view.ask(checkPath(body), { method: "POST", body }),
     (done) => setText(progress, say("list.progress", { done: countOf(done), count: countOf(rows.length) })),
   )).then(() => null, (error) => view.explain(error));
   const groups = Object.keys(VERDICT_TONES).map((name) => rows.filter(({ verdict }) => verdict === name)).filter(({ length }) => length > 0);

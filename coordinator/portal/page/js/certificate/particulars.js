@@ -6,7 +6,7 @@ import { dayOf, marksOf } from "../format.js";
 import { numbersOf } from "../pieces.js";
 
 /**
- * @import {CertificateCheck, Particulars, Subject} from "../api.js"
+ * @import {CertificateCheck, CompletionCheck, Particulars, Subject} from "../api.js"
  *
  * @typedef {Pick<import("../view.js").View, "say" | "language">} Speaker
  *
@@ -74,6 +74,30 @@ export const allLines = (speaker, particulars) => [
   [speaker.say("person.name"), particulars.person.name], [speaker.say("person.exam"), particulars.title],
   ...personLines(speaker, particulars), ...marksLines(speaker, particulars), [speaker.say("check.board"), particulars.board],
 ];
+
+/**
+ * What a certificate of completion prints below its title.
+ * @param {Speaker} speaker
+ * @param {CompletionCheck} check
+ * @returns {Line[]}
+ */
+export const completionPaperLines = ({ say, language }, { id, hours, issued_at: issued, offsets }) =>
+  [[say("completion.hours"), String(hours)], [say("completion.id"), id], [say("completion.issued"), dayOf(issued, language, offsets)]];
+
+/**
+ * Every line of the check of a certificate of completion.
+ * @param {Speaker} speaker
+ * @param {CompletionCheck} check
+ * @returns {Line[]}
+ */
+export function completionLines(speaker, check) {
+  const { say, language } = speaker;
+  return [
+    [say("person.name"), check.name], [say("completion.formerNames"), check.former_names.join("; ")],
+    [say("completion.programme"), check.programme], [say("completion.subject"), check.title], ...completionPaperLines(speaker, check),
+    [say("completion.withdrawnOn"), check.withdrawn_at === null ? "" : dayOf(check.withdrawn_at, language)],
+  ];
+}
 
 /**
  * The lines in which an earlier paper differs from today's.

@@ -3,6 +3,7 @@ import { speaker } from "../../../../../node/web/js/words.js";
 import { Refused } from "../requests.js";
 import { certificateScreen } from "./certificate_screen.js";
 import { checkScreen } from "./check_screen.js";
+import { completionScreen } from "./completion.js";
 import { listScreen } from "./list_screen.js";
 import { statementScreen } from "./statement_screen.js";
 
@@ -33,5 +34,6 @@ const withTexts = (screen) => async (view, ...parts) => {
 
 export const showCertificate = withTexts(certificateScreen);
 export const showCheck = withTexts(checkScreen);
+export const showCompletion = withTexts(completionScreen);
 export const showListCheck = withTexts(listScreen);
 export const showStatement = withTexts(statementScreen);

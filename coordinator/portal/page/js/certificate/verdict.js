@@ -19,7 +19,8 @@ import { verdictOf } from "./query.js";
  * @type {Record<Verdict, Tone>}
  */
 export const VERDICT_TONES = {
-  cancelled: "bad", unknown: "bad", suspended: "warn", revised: "warn", unreadable: "warn", unchecked: "plain", stands: "good",
+  cancelled: "bad", withdrawn: "bad", unknown: "bad", suspended: "warn", revised: "warn", completed: "warn", unreadable: "warn",
+  unchecked: "plain", stands: "good",
 };
 
 /**

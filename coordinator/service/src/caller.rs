@@ -4,7 +4,7 @@ use std::{collections::BTreeSet, net::IpAddr};
 
 use ops_api::{AlarmPlace, Permission, Spec, access::examiners};
 use protocol::{ids::DistrictId, role::Role};
-use state::{Account, Actor, Profile, examiners::ExaminerId};
+use state::{Account, Actor, Profile, examiners::ExaminerId, programmes::Duty};
 
 /// The name under which the operators' token appears, for example in the audit log.
 pub(crate) const OPS: &str = "ops";
@@ -19,10 +19,25 @@ pub enum Caller {
     Person(Profile),
     /// A person without a role, who may call only [`examiners::OPERATIONS`], and only about her own tests.
     Examiner(ExaminerId, Profile),
+    /// An examiner who acts for a programme, or whose account is only a trainer's: see [`crate::Service::acting`].
+    Acting(Box<Acting>),
     /// The holder of a named token, or of the operators' token in strict mode.
     Program(Profile),
     /// A command on this coordinator's machine, which proved that it can read the coordinator's private key.
     Host,
+}
+
+/// A manager or trainer in a request that names her programme.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Acting {
+    /// The programme. Without one it is the person, who then owns nothing.
+    pub(crate) owner: ExaminerId,
+    /// The programme's short name.
+    pub(crate) programme: Option<String>,
+    pub(crate) person: ExaminerId,
+    pub(crate) duty: Duty,
+    /// The person's name, with the programme's districts.
+    pub(crate) profile: Profile,
 }
 
 /// The districts that a caller may see. `None` means all districts.
@@ -41,13 +56,48 @@ impl Caller {
 
     /// Returns whether the caller may call an operation at all. What its parameters name is checked separately.
     pub fn may_call(&self, spec: Spec) -> bool {
-        self.has(spec.permission) || (self.examiner().is_some() && examiners::OPERATIONS.contains(&spec.name))
+        let is_in = |list: &[&str]| list.contains(&spec.name);
+        let is_examiners = || is_in(examiners::OPERATIONS) || is_in(examiners::TRAINERS_OPERATIONS);
+        self.has(spec.permission)
+            || match self {
+                Self::Examiner(..) => is_examiners(),
+                Self::Acting(acting) => match acting.duty {
+                    Duty::Manager => is_examiners() && !is_in(examiners::NOT_FOR_PROGRAMMES),
+                    Duty::Trainer => is_in(examiners::TRAINERS_OPERATIONS),
+                },
+                _ => false,
+            }
     }
 
-    /// Returns the caller's id if she is an examiner.
+    /// Returns the owner whose tests an examiner's request is about: herself, or the programme that she acts for.
     pub fn examiner(&self) -> Option<ExaminerId> {
         match self {
             Self::Examiner(id, _) => Some(*id),
+            Self::Acting(acting) => Some(acting.owner),
+            _ => None,
+        }
+    }
+
+    /// Returns the examiner herself, even if she acts for a programme.
+    pub fn person(&self) -> Option<ExaminerId> {
+        match self {
+            Self::Acting(acting) => Some(acting.person),
+            other => other.examiner(),
+        }
+    }
+
+    /// Returns the examiner if she acts only as a trainer. She then reaches only the tests that she trains.
+    pub fn trainer(&self) -> Option<ExaminerId> {
+        match self {
+            Self::Acting(acting) if acting.duty == Duty::Trainer => Some(acting.person),
+            _ => None,
+        }
+    }
+
+    /// Returns the short name of the programme for which a manager or trainer acts.
+    pub fn programme(&self) -> Option<&str> {
+        match self {
+            Self::Acting(acting) => acting.programme.as_deref(),
             _ => None,
         }
     }
@@ -57,7 +107,7 @@ impl Caller {
     pub fn has(&self, permission: Permission) -> bool {
         match self {
             _ if permission == Permission::Anyone => true,
-            Self::Anonymous(_) | Self::Examiner(..) => false,
+            Self::Anonymous(_) | Self::Examiner(..) | Self::Acting(_) => false,
             Self::Operator | Self::Officer(_) => permission != Permission::Host,
             Self::Person(profile) | Self::Program(profile) => {
                 permission.roles().iter().any(|role| profile.roles.contains(role))
@@ -70,6 +120,7 @@ impl Caller {
     pub fn profile(&self) -> Option<&Profile> {
         match self {
             Self::Person(profile) | Self::Examiner(_, profile) | Self::Program(profile) => Some(profile),
+            Self::Acting(acting) => Some(&acting.profile),
             Self::Anonymous(_) | Self::Operator | Self::Officer(_) | Self::Host => None,
         }
     }
@@ -77,7 +128,7 @@ impl Caller {
     /// Returns the districts in which the caller has `permission`: their own, unless a role other than `district`
     /// grants it.
     pub(crate) fn scope(&self, permission: Permission) -> Scope {
-        if let Self::Examiner(_, profile) = self {
+        if let Some(profile) = self.examiner().and(self.profile()) {
             return Scope(Some(profile.districts.clone()).filter(|own| !own.is_empty()));
         }
         let is_limited = |profile: &&Profile| {
@@ -104,7 +155,12 @@ impl Caller {
         match self {
             Self::Officer(name) => Some(name),
             Self::Person(profile) => profile.is_officer().then_some(&profile.name),
-            Self::Anonymous(_) | Self::Operator | Self::Examiner(..) | Self::Program(_) | Self::Host => None,
+            Self::Anonymous(_)
+            | Self::Operator
+            | Self::Examiner(..)
+            | Self::Acting(_)
+            | Self::Program(_)
+            | Self::Host => None,
         }
     }
 
@@ -116,6 +172,10 @@ impl Caller {
             Self::Person(profile) if profile.is_officer() => Actor::Officer(&profile.name).to_string(),
             Self::Person(profile) => Actor::User(&profile.name).to_string(),
             Self::Examiner(_, profile) => Actor::Examiner(&profile.name).to_string(),
+            Self::Acting(acting) => match &acting.programme {
+                Some(programme) => Actor::Acting(acting.duty, &acting.profile.name, programme).to_string(),
+                None => Actor::Examiner(&acting.profile.name).to_string(),
+            },
             Self::Program(profile) => Actor::Token(&profile.name).to_string(),
             Self::Host => "host".to_owned(),
         }

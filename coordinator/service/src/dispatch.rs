@@ -50,7 +50,13 @@ impl Service {
         request: O,
     ) -> Result<O::Output, ServiceError> {
         let parameters = request.parameters();
-        let allowed = self.authorize(&caller, O::SPEC, &parameters).await;
+        let (caller, allowed) = match self.acting(&caller, &parameters) {
+            Ok(acting) => {
+                let allowed = self.authorize(&acting, O::SPEC, &parameters).await;
+                (acting, allowed)
+            }
+            Err(error) => (caller, Err(error)),
+        };
         let outcome = match allowed.and(
             request
                 .check_instants()

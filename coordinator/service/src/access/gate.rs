@@ -4,9 +4,9 @@
 //! The gate sees no bodies. Handlers check those, and the state machine checks every command again.
 
 use ops_api::{
-    Operation, Parameters, Permission, Spec,
+    Method, Operation, Parameters, Permission, Spec,
     access::{
-        examiners::{FindTest, ListTests},
+        examiners::{FindTest, ListTests, OPERATIONS},
         named::Named,
     },
 };
@@ -22,18 +22,23 @@ use crate::{Caller, ServiceError, lookup, query::Listed};
 /// The operations whose parameters only filter a list that their handler has already limited.
 const LISTS: [&str; 2] = [ListTests::SPEC.name, FindTest::SPEC.name];
 
+/// The operations in which the role `district` may name a programme. Their handlers limit it to its districts.
+const REPORTS: [&str; 3] = ["GetReport", "ListReportChoices", "ExportRoundMarks"];
+
 pub(crate) fn check(
     state: &State,
     caller: &Caller,
     spec: Spec,
     parameters: &Parameters,
 ) -> Result<(), ServiceError> {
-    if caller.has(Permission::Records) || LISTS.contains(&spec.name) {
-        return Ok(());
+    if caller.has(Permission::Records) {
+        return check_reader(spec);
     }
     let own = Listed::new(state, caller);
     for (name, value) in &parameters.0 {
         match Named::by_parameter(name) {
+            Some(Named::Programme) if caller.examiner().is_none() && REPORTS.contains(&spec.name) => {}
+            Some(named) if named != Named::Programme && LISTS.contains(&spec.name) => {}
             Some(named) => check_value(state, own, named, value)?,
             None if caller.examiner().is_some() => {
                 return Err(ServiceError::forbidden(format!(
@@ -42,6 +47,16 @@ pub(crate) fn check(
             }
             None => {}
         }
+    }
+    Ok(())
+}
+
+/// Officers and auditors read a programme, but what its managers decide alone is theirs alone.
+fn check_reader(spec: Spec) -> Result<(), ServiceError> {
+    if spec.method != Method::Get && spec.has_path_parameter("programme") && OPERATIONS.contains(&spec.name) {
+        return Err(ServiceError::forbidden(
+            "only a programme's managers do this; ask one of them, or sign in with a manager's account",
+        ));
     }
     Ok(())
 }
@@ -77,6 +92,10 @@ fn check_value(state: &State, own: Listed<'_>, named: Named, value: &str) -> Res
                 .filter(|id| !own.has_person(*id));
             unknown.map(|id| Rejection::UnknownCandidate(id).into())
         }
+        Named::Programme => {
+            let is_own = state.programme_named(value).is_ok_and(|id| own.has_programme(id));
+            (!is_own).then(|| lookup::unknown_programme(value))
+        }
         Named::Nothing => None,
     };
     refusal.map_or(Ok(()), Err)
@@ -85,7 +104,7 @@ fn check_value(state: &State, own: Listed<'_>, named: Named, value: &str) -> Res
 /// Refuses a paper that a request's body names, unless it is the examiner's own. Other callers may name any paper.
 pub(crate) fn check_paper(state: &State, caller: &Caller, paper: PaperRef) -> Result<(), ServiceError> {
     match caller.examiner() {
-        Some(examiner) if !state.has_paper(examiner, paper) => Err(lookup::unknown_paper(paper)),
+        Some(_) if !Listed::new(state, caller).has_paper(paper) => Err(lookup::unknown_paper(paper)),
         Some(_) | None => Ok(()),
     }
 }

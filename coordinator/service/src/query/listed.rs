@@ -19,6 +19,8 @@ pub(crate) struct Listed<'a> {
     state: &'a State,
     /// `None` stands for the board.
     examiner: Option<ExaminerId>,
+    /// A trainer has only her groups among the programme's tests and people, and no papers.
+    trainer: Option<ExaminerId>,
 }
 
 impl<'a> Listed<'a> {
@@ -26,6 +28,7 @@ impl<'a> Listed<'a> {
         Self {
             state,
             examiner: caller.examiner(),
+            trainer: caller.trainer(),
         }
     }
 
@@ -33,6 +36,7 @@ impl<'a> Listed<'a> {
         Self {
             state,
             examiner: None,
+            trainer: None,
         }
     }
 
@@ -43,7 +47,10 @@ impl<'a> Listed<'a> {
 
     pub(crate) fn has_exam(self, exam: ExamId) -> bool {
         match self.examiner {
-            Some(examiner) => self.state.runs_test(examiner, exam),
+            Some(examiner) => {
+                self.state.runs_test(examiner, exam)
+                    && self.trainer.is_none_or(|own| self.state.trains(own, exam))
+            }
             None => !self.state.is_examiners_exam(Some(exam)),
         }
     }
@@ -59,7 +66,7 @@ impl<'a> Listed<'a> {
 
     pub(crate) fn has_paper(self, paper: PaperRef) -> bool {
         if let Some(examiner) = self.examiner {
-            return self.state.has_paper(examiner, paper);
+            return self.trainer.is_none() && self.state.has_paper(examiner, paper);
         }
         match self.state.side_of_paper(paper) {
             Side::Board => true,
@@ -73,7 +80,8 @@ impl<'a> Listed<'a> {
 
     /// Like [`Self::has_paper`], except that an examiner also has the shared banks.
     pub(crate) fn has_source(self, paper: PaperRef) -> bool {
-        self.has_paper(paper) || (self.examiner.is_some() && self.state.is_shared(paper))
+        self.has_paper(paper)
+            || (self.examiner.is_some() && self.trainer.is_none() && self.state.is_shared(paper))
     }
 
     /// Returns whether the newest version of a paper is listed.
@@ -84,9 +92,23 @@ impl<'a> Listed<'a> {
     }
 
     pub(crate) fn has_person(self, id: CandidateId) -> bool {
-        match self.examiner {
-            Some(examiner) => self.state.has_person(examiner, id),
-            None => self.has_exam_or_none(self.state.test_of_number(id)),
+        match (self.examiner, self.trainer) {
+            (Some(programme), Some(trainer)) => is_in_group(self.state, (programme, trainer), id),
+            (Some(examiner), None) => self.state.has_person(examiner, id),
+            (None, _) => matches!(
+                self.state.side_of_number(id),
+                Side::Board | Side::Examiner(ExaminerId::OFFICER)
+            ),
         }
     }
+
+    pub(crate) fn has_programme(self, programme: ExaminerId) -> bool {
+        self.examiner == Some(programme)
+    }
+}
+
+/// Whether a programme's list has a person in one of a trainer's groups now.
+fn is_in_group(state: &State, (programme, trainer): (ExaminerId, ExaminerId), id: CandidateId) -> bool {
+    let member = state.member(programme, id);
+    member.is_some_and(|one| !one.is_removed && one.group.trainer == Some(trainer))
 }

@@ -53,8 +53,7 @@ impl State {
         // The generation rises at the activation, and stays 0 for a name that was only mistyped.
         let has_signed_in = self
             .examiner(person)
-            .is_some_and(|account| account.generation > 0)
-            && !self.invited_by(programme).any(|one| one.number == person.0);
+            .is_some_and(|account| account.generation > 0 && !self.is_invited_by(programme, account));
         if !has_signed_in || self.rounds(programme).next().is_none() {
             return;
         }

@@ -90,7 +90,7 @@ impl State {
 
     /// Makes a trainer's account with an invitation that only the programme's managers read. The caller has checked
     /// [`Self::trainer_named`] and [`Self::check_trainers_room`].
-    pub fn add_trainer(
+    pub(crate) fn add_trainer(
         &mut self,
         programme: ExaminerId,
         name: &str,
@@ -113,7 +113,7 @@ impl State {
 
     /// Replaces the trainers that a programme's list names.
     #[expect(clippy::needless_pass_by_value, reason = "the set replaces the stored one")]
-    pub fn set_trainers(
+    pub(crate) fn set_trainers(
         &mut self,
         programme: ExaminerId,
         trainers: BTreeSet<ExaminerId>,
@@ -137,10 +137,12 @@ impl State {
         let made = self.subjects.programmes.made.iter();
         made.filter(move |(_, maker)| **maker == programme)
             .filter_map(|(number, _)| self.account_by_number(number.0))
-            .filter(move |account| {
-                let open = account.invitation.as_ref();
-                open.is_some_and(|open| open.officers == [self.examiner_name(programme)])
-            })
+            .filter(move |account| self.is_invited_by(programme, account))
+    }
+
+    pub(super) fn is_invited_by(&self, programme: ExaminerId, account: &Account) -> bool {
+        let open = account.invitation.as_ref();
+        open.is_some_and(|open| open.officers == [self.examiner_name(programme)])
     }
 
     /// Replaces those of a programme's open invitations that `is_due` selects, so that their old codes stop working.

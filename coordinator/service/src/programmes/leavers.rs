@@ -1,0 +1,67 @@
+//! Gives new codes to the slips that a programme's former manager or trainer could print.
+
+use std::collections::BTreeMap;
+
+use ops_api::programmes::charter::SettleSlips;
+use protocol::{exam::ExamId, ids::CandidateId};
+use state::{
+    Command, State, SubjectCommand,
+    examiners::ExaminerId,
+    programmes::{Leaver, ProgrammeCommand, RENEWALS_MAX},
+};
+
+use crate::{Caller, Handler, Service, ServiceError, lookup, prepare::exams::slips};
+
+impl Handler for SettleSlips {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let id = lookup::programme(&service, &self.programme)?;
+        let leavers: Vec<_> = service.centre.read(|state| state.leavers(id).collect());
+        let Some(until) = leavers.iter().map(|(_, left)| left.at).max() else {
+            return Ok(0);
+        };
+        let (mut renewed, mut next) = (0, Some(CandidateId(0)).filter(|_| self.renew));
+        while let Some(first) = next {
+            let mut by_test = BTreeMap::<ExamId, Vec<CandidateId>>::new();
+            next = service.centre.read(|state| {
+                let mut members = state.members_from(id, first).map(|(number, _)| number);
+                for number in members.by_ref().take(RENEWALS_MAX) {
+                    if let Some(exam) = test_to_renew(&service, state, &leavers, number) {
+                        by_test.entry(exam).or_default().push(number);
+                    }
+                }
+                members.next()
+            });
+            for (exam, people) in by_test {
+                renewed += people.len() as u64;
+                let renew = command(ProgrammeCommand::RenewSlips(id, people.clone()));
+                Box::pin(slips::renew(&service, &caller, exam, &people, renew)).await?;
+            }
+            tokio::task::yield_now().await;
+        }
+        let settle = command(ProgrammeCommand::SettleLeavers(id, until));
+        service.propose(&caller, settle).await?;
+        Ok(renewed)
+    }
+}
+
+/// Returns a test through which a person gets a new code, or `None` if their slip needs none. A slip whose renewal was
+/// interrupted is renewed again, so the request can be repeated.
+fn test_to_renew(
+    service: &Service,
+    state: &State,
+    leavers: &[(ExaminerId, Leaver)],
+    id: CandidateId,
+) -> Option<ExamId> {
+    let is_safe = |left: Leaver| {
+        state.slip_renewed(id).is_some_and(|at| at > left.at) && slips::has_working_slip(service, state, id)
+    };
+    let mut all = leavers.iter();
+    all.find(|leaver| state.could_print(**leaver, id) && !is_safe(leaver.1))?;
+    let is_in = |exam: &&ExamId| state.entrant(Some(**exam), id).is_some_and(|one| !one.is_removed);
+    let all = state.exams_of(id);
+    all.iter().rfind(is_in).or(all.last()).copied()
+}
+
+fn command(command: ProgrammeCommand) -> Command {
+    Command::Subject(SubjectCommand::Programmes(command))
+}

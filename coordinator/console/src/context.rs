@@ -54,6 +54,16 @@ impl Context {
         self.caller.examiner().is_some()
     }
 
+    /// Returns whether the caller acts only as a trainer on this page.
+    pub(crate) fn is_trainer(&self) -> bool {
+        self.caller.trainer().is_some()
+    }
+
+    /// Returns the short name of the programme for which a manager or trainer acts on this page.
+    pub(crate) fn programme(&self) -> Option<&str> {
+        self.caller.programme()
+    }
+
     pub(crate) fn is_signed_in(&self) -> bool {
         self.may_as_owner(Permission::SignedIn)
     }

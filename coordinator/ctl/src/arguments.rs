@@ -101,6 +101,9 @@ pub(super) enum Command {
     /// Tests, which an examiner runs alone, from the list of names to the marks
     #[command(subcommand)]
     Test(TestCommand),
+    /// Programmes, which hold the same tests for one long list of people
+    #[command(subcommand)]
+    Programme(crate::programmes::ProgrammeCommand),
     /// The share of the marks by topic and by group, in closed tests or exams
     Report(ReportOptions),
     /// Exam centres and their halls

@@ -6,7 +6,7 @@ use protocol::{
 };
 use state::{State, exam::Exam, examiners::ExaminerId};
 
-use crate::{Caller, Remedy, Service, ServiceError};
+use crate::{Caller, Remedy, Service, ServiceError, query::Listed};
 
 /// Returns who would own a test that the caller creates now. Returns `None` if she can create only an exam of the board.
 pub(crate) fn test_owner(state: &State, caller: &Caller) -> Option<ExaminerId> {
@@ -29,6 +29,30 @@ pub(crate) fn acting_owner(state: &State, exam: ExamId) -> Option<Caller> {
         let officer = accounts.find(|one| !one.is_removed && one.profile.is_officer());
         officer.map_or(Caller::Operator, |one| Caller::Officer(one.profile.name.clone()))
     })
+}
+
+/// Resolves a programme's short name. The gate has checked that the caller may name it.
+pub(crate) fn programme(service: &Service, name: &str) -> Result<ExaminerId, ServiceError> {
+    let found = service.centre.read(|state| state.programme_named(name));
+    found.map_err(|_| unknown_programme(name))
+}
+
+pub(crate) fn unknown_programme(name: &str) -> ServiceError {
+    ServiceError::not_found(format!("there is no programme {}", name.escape_debug()))
+}
+
+/// Returns the caller under whose name the leader acts for a programme.
+pub(crate) fn acting_programme(state: &State, programme: ExaminerId) -> Option<Caller> {
+    state
+        .programme(programme)
+        .and(state.examiner(programme))
+        .map(Caller::signed_in)
+}
+
+/// Returns whether a caller who passed the operation's permission reaches a test. An examiner reaches her own, a manager
+/// her programme's, and a trainer those that she trains.
+pub(crate) fn reaches(state: &State, caller: &Caller, exam: ExamId) -> bool {
+    caller.examiner().is_none() || Listed::new(state, caller).has_exam(exam)
 }
 
 /// Returns whether the caller's acts wait for a second officer.
@@ -96,9 +120,7 @@ pub(crate) fn own_exam_in<'a>(
     name: &str,
 ) -> Result<&'a Exam, ServiceError> {
     let exam = exam_in(state, name)?;
-    let is_own = caller
-        .examiner()
-        .is_none_or(|own| state.runs_test(own, exam.id()));
+    let is_own = reaches(state, caller, exam.id());
     is_own.then_some(exam).ok_or_else(|| unknown_exam(name))
 }
 

@@ -59,6 +59,8 @@ pub enum ActKind {
     Debarment,
     /// Changes who runs a test, or its options.
     Test,
+    /// Adds or changes a programme.
+    Programme,
     /// Changes the installation's time zone.
     Zone,
     /// Lets the portals link to addresses.

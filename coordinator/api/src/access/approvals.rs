@@ -143,6 +143,9 @@ pub struct PendingRequest {
     /// The account for which approval creates an invitation.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub invites: Option<String>,
+    /// The managers of a programme for whom approval creates an invitation.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub invites_managers: Vec<String>,
     /// The name of the node that the act removes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub node: Option<String>,

@@ -15,6 +15,7 @@ use crate::{
         exams::{self, ExamRow, ExamStep},
         papers, sittings, slips, test_banks,
     },
+    programmes::charter,
 };
 
 /// The names of the operations that an examiner may call. The service checks what their parameters name. Each handler
@@ -40,6 +41,11 @@ pub const OPERATIONS: &[&str] = &[
     class_tests::CreateTestFromFile::SPEC.name,
     class_tests::AddLatecomers::SPEC.name,
     class_tests::HideExam::SPEC.name,
+    // Her programmes.
+    charter::ListProgrammes::SPEC.name,
+    charter::GetProgramme::SPEC.name,
+    charter::InviteTrainers::SPEC.name,
+    charter::SettleSlips::SPEC.name,
     // Papers and banks.
     banks::CountBank::SPEC.name,
     banks::ListDraws::SPEC.name,
@@ -112,6 +118,64 @@ pub const OPERATIONS: &[&str] = &[
     crate::publish::results::SummariseExam::SPEC.name,
     crate::publish::reports::GetReport::SPEC.name,
     crate::publish::reports::ListReportChoices::SPEC.name,
+];
+
+/// The names of the operations that a programme's trainer may call, about the groups that she trains. None of them shows
+/// her a key, a paper or a bank.
+pub const TRAINERS_OPERATIONS: &[&str] = &[
+    // Her own account, and the installation.
+    accounts::GetCaller::SPEC.name,
+    accounts::ChangePassword::SPEC.name,
+    accounts::SignOut::SPEC.name,
+    lan::GetLan::SPEC.name,
+    one_pc::GetInstallation::SPEC.name,
+    districts::ListDistricts::SPEC.name,
+    // Her programmes and their tests.
+    charter::ListProgrammes::SPEC.name,
+    charter::GetProgramme::SPEC.name,
+    ListTests::SPEC.name,
+    FindTest::SPEC.name,
+    exams::ListExams::SPEC.name,
+    exams::GetExam::SPEC.name,
+    sittings::ListSittings::SPEC.name,
+    // Her people.
+    slips::ListSlips::SPEC.name,
+    crate::prepare::registrations::CorrectRegistration::SPEC.name,
+    // The day of her test.
+    crate::exam_day::halls::MakeTestSheets::SPEC.name,
+    crate::exam_day::halls::ReplaceTestCode::SPEC.name,
+    class_tests::GetTestAttendance::SPEC.name,
+    overview::GetProgress::SPEC.name,
+    amendments::GetSitting::SPEC.name,
+    amendments::PreviewChange::SPEC.name,
+    amendments::ChangeSitting::SPEC.name,
+    crate::close::endings::GetEnding::SPEC.name,
+    // Her essays and marks.
+    crate::mark::marks::GetMarkingStatus::SPEC.name,
+    crate::mark::marks::GetMarkedQuestion::SPEC.name,
+    crate::mark::marks::GetScript::SPEC.name,
+    crate::mark::marks::GiveMark::SPEC.name,
+    crate::publish::results::GetResultProgress::SPEC.name,
+    crate::publish::results::ListExamResults::SPEC.name,
+    crate::publish::results::SummariseExam::SPEC.name,
+    crate::publish::class_marks::GetShownMarks::SPEC.name,
+    crate::publish::class_marks::ShowMarks::SPEC.name,
+    crate::publish::class_marks::GetMarkList::SPEC.name,
+    crate::publish::reports::GetReport::SPEC.name,
+    crate::publish::reports::ListReportChoices::SPEC.name,
+];
+
+/// Those of [`OPERATIONS`] that nobody calls for a programme, because its list and its rounds decide who sits what.
+pub const NOT_FOR_PROGRAMMES: &[&str] = &[
+    SetColleagues::SPEC.name,
+    class_tests::CheckClassTest::SPEC.name,
+    class_tests::CreateClassTest::SPEC.name,
+    class_tests::CreateTestFromFile::SPEC.name,
+    class_tests::AddLatecomers::SPEC.name,
+    class_tests::ReplacePaper::SPEC.name,
+    class_tests::PlanMakeUp::SPEC.name,
+    slips::RegisterNames::SPEC.name,
+    slips::RegisterAgain::SPEC.name,
 ];
 
 /// The maximum number of tests in one reply of [`ListTests`].

@@ -16,6 +16,8 @@ pub enum Named {
     PaperNumber,
     /// A candidate number.
     Candidate,
+    /// A programme, by its short name.
+    Programme,
     /// Nothing that can be a test's, or only a part of what another parameter names.
     Nothing,
 }
@@ -30,6 +32,7 @@ impl Named {
             "sources" | "part" => Self::Sources,
             "version_of" => Self::PaperNumber,
             "candidate" => Self::Candidate,
+            "programme" => Self::Programme,
             _ if HARMLESS.contains(&name) => Self::Nothing,
             _ => return None,
         })
@@ -84,6 +87,7 @@ const HARMLESS: &[&str] = &[
     "marked",
     "moderate",
     "recent",
+    "renew",
     "reuse",
     "skip",
     "status",

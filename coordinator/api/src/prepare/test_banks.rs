@@ -14,7 +14,10 @@ operations! {
     /// Lists the banks for tests. An examiner gets the shared banks and her own. Officers get the shared banks, and those
     /// that wait for a second officer.
     Get "/api/v1/banks", Officers,
-    ListBanks {} => Vec<BankRow>;
+    ListBanks {
+        /// The programme whose banks are meant, for its managers.
+        programme: Option<String>,
+    } => Vec<BankRow>;
 
     /// Lists a bank's questions with their keys and tags, and in how many of the caller's own tests each was used.
     Get "/api/v1/banks/{bank}", Officers,
@@ -37,6 +40,8 @@ operations! {
     SaveBank {
         /// Seals the file, unless anything is wrong with the request.
         confirmed: bool,
+        /// The programme whose banks are meant, for its managers.
+        programme: Option<String>,
         /// The number of the bank whose file is replaced.
         bank: Option<u32>,
         /// Without `bank`, replace the file of the bank that has more than half of its questions in this one, if any has.
@@ -144,6 +149,7 @@ impl From<ImportPaper> for SaveBank {
     fn from(file: ImportPaper) -> Self {
         Self {
             confirmed: false,
+            programme: None,
             bank: None,
             recognise: false,
             share: false,

@@ -1,13 +1,13 @@
-//! The table of invitations with which nodes join the cluster. A district's staff work through it, one row for each
-//! node of their venues.
+//! Tables of invitations: those with which nodes join the cluster, and those of a programme's trainers.
 
 use import::spreadsheet;
-use ops_api::NodeInvitation;
+use ops_api::{NodeInvitation, programmes::charter::TrainerInvitation};
 
 use crate::Error;
 
 const COLUMNS: [&str; 6] = ["district", "venue", "address", "node", "host", "invitation"];
 
+/// A district's staff work through this table, one row for each node of their venues.
 pub fn csv(invitations: &[NodeInvitation]) -> Result<Vec<u8>, Error> {
     let rows = invitations.iter().cloned().map(|one| {
         let host = one.host.unwrap_or_default();
@@ -23,4 +23,19 @@ pub fn csv(invitations: &[NodeInvitation]) -> Result<Vec<u8>, Error> {
     Ok(spreadsheet::rows(
         [COLUMNS.map(String::from).to_vec()].into_iter().chain(rows),
     )?)
+}
+
+/// Returns one row for each trainer. `link` gives the address of the console's form with her invitation filled in.
+pub fn of_trainers(
+    all: &[TrainerInvitation],
+    link: Option<&dyn Fn(&TrainerInvitation) -> String>,
+) -> Result<Vec<u8>, Error> {
+    let mut header = ["Name", "Districts", "Invitation"].map(String::from).to_vec();
+    header.extend(link.map(|_| "Link".to_owned()));
+    let rows = all.iter().map(|one| {
+        let mut cells = vec![one.name.clone(), one.districts.join(", "), one.code.0.clone()];
+        cells.extend(link.map(|link| link(one)));
+        cells
+    });
+    Ok(spreadsheet::rows([header].into_iter().chain(rows))?)
 }

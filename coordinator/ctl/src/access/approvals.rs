@@ -178,7 +178,7 @@ async fn approve(
     if let Some(ActPreview::Change(preview)) = preview {
         sittings::next_steps(preview, client, output).await;
     }
-    if let Some(account) = &pending.invites {
+    for account in pending.invites.iter().chain(&pending.invites_managers) {
         accounts::show_invitation(account.clone(), client, output).await;
     }
     Ok(())

@@ -14,7 +14,7 @@ use ops_api::{
     },
 };
 use protocol::{hash::Hash, role::Role, time::Instant};
-use state::{AccessChange, Account, Act, Profile, Rejection, State, access::Grant};
+use state::{AccessChange, Account, Act, Profile, Rejection, State, access::Grant, examiners::ExaminerId};
 
 use crate::{
     Caller, Handler, Remedy, Service, ServiceError, access::approvals, caller::OPS, machines::districts,
@@ -52,7 +52,12 @@ impl Handler for ListAccounts {
                 reset_due: state.reset_due(one).map(|due| due.0),
                 unconfirmed: state.is_unconfirmed(&Grant::Account(one.number)),
             };
-            state.accounts().map(row).collect()
+            // A programme is no person. It is listed only while it waits for the officers' confirmation.
+            let is_listed = |one: &&Account| {
+                state.programme(ExaminerId(one.number)).is_none()
+                    || state.is_unconfirmed(&Grant::Account(one.number))
+            };
+            state.accounts().filter(is_listed).map(row).collect()
         }))
     }
 }

@@ -85,11 +85,15 @@ impl Service {
         parameters: &Parameters,
     ) -> Result<(), ServiceError> {
         let permission = spec.permission;
+        let named = self
+            .centre
+            .read(|state| gate::check(state, caller, spec, parameters));
         if !caller.may_call(spec) {
-            return Err(denied(caller, permission));
+            // A trainer learns nothing from this refusal about another trainer's test.
+            let unknown = named.err().filter(|_| caller.programme().is_some());
+            return Err(unknown.unwrap_or_else(|| denied(caller, permission)));
         }
-        self.centre
-            .read(|state| gate::check(state, caller, spec, parameters))?;
+        named?;
         for (name, value) in &parameters.0 {
             match (name.as_str(), caller.profile()) {
                 ("district", Some(_)) if !caller.scope(permission).sees(districts::find(self, value)?) => {
@@ -237,6 +241,12 @@ fn denied(caller: &Caller, permission: Permission) -> ServiceError {
             "in strict mode the operators' token is only an engineer's; sign in with the role {needed}"
         ))
         .remedy(Remedy::SignIn),
+        Caller::Acting(_) if caller.trainer().is_some() => {
+            ServiceError::forbidden("a trainer cannot do this; ask a manager of the programme")
+        }
+        Caller::Acting(_) => ServiceError::forbidden(
+            "a programme's list and rounds decide who sits its tests; import the list again, or plan or repeat a round",
+        ),
         Caller::Examiner(_, Profile { name, .. }) => ServiceError::forbidden(format!(
             "this needs the role {needed}, and {name} is an examiner, who runs only her own tests"
         )),

@@ -15,7 +15,7 @@ mod meanings;
 mod possible;
 mod problems;
 mod registrations;
-mod slips;
+pub(crate) mod slips;
 mod test_list;
 
 use exams::Registration;

@@ -27,6 +27,7 @@ use crate::{Caller, Handler, Service, ServiceError, access::approvals, lookup};
 impl Handler for ListBanks {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let now = service.now();
+        check_manager(&caller, self.programme.as_deref())?;
         Ok(service.centre.read(|state| {
             let shared = state
                 .test_banks(None)
@@ -70,6 +71,16 @@ impl Handler for UnshareBank {
         let end = TestBankCommand::Unshare(self.bank);
         approvals::decide(&service, &caller, Act::Subject(SubjectCommand::TestBanks(end))).await
     }
+}
+
+/// Refuses an officer who names a programme, because no examiner's bank is open to officers.
+fn check_manager(caller: &Caller, programme: Option<&str>) -> Result<(), ServiceError> {
+    if programme.is_some() && caller.examiner().is_none() {
+        return Err(ServiceError::forbidden(
+            "only a programme's managers read and change its banks",
+        ));
+    }
+    Ok(())
 }
 
 /// Returns a bank that is shared, or the caller's own. Any other is refused like one that does not exist.

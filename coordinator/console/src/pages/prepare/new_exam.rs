@@ -116,7 +116,7 @@ pub(crate) async fn page(cx: Context) -> PageResult {
         .collect();
     let (mut banks, mut sources) = (Vec::new(), Vec::new());
     if decides_alone(&cx) {
-        banks = cx.call(ListBanks {}).await?;
+        banks = cx.call(ListBanks { programme: None }).await?;
         banks.retain(|bank| bank.request.is_none());
         sources.extend(banks.iter().map(bank_choice));
         sources.extend(earlier.iter().map(|one| {

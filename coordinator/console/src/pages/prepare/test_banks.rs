@@ -31,7 +31,7 @@ fn holds_tests(cx: &Context) -> bool {
 pub(crate) async fn list(cx: Context) -> PageResult {
     let holds_tests = holds_tests(&cx);
     let page = Page {
-        banks: cx.call(ListBanks {}).await?,
+        banks: cx.call(ListBanks { programme: None }).await?,
         may_share: cx.may_call::<UnshareBank>() && (!holds_tests || cx.has_examiners()),
         holds_tests,
     };

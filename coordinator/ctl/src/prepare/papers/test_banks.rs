@@ -113,9 +113,10 @@ pub(super) async fn run(command: BankCommand, client: &Client, output: &Output) 
                 .await?;
             output.show(&decided, summary)
         }
-        BankCommand::Banks { bank: None } => {
-            output.show(&client.call(ListBanks {}).await?, |all| view::banks(all))
-        }
+        BankCommand::Banks { bank: None } => output
+            .show(&client.call(ListBanks { programme: None }).await?, |all| {
+                view::banks(all)
+            }),
         BankCommand::Banks { bank: Some(bank) } => {
             output.show(&client.call(GetBank { bank }).await?, view::questions)
         }

@@ -140,6 +140,7 @@ async fn enrol(
 fn own_name(caller: &Caller) -> Result<&str, ServiceError> {
     match caller {
         Caller::Person(profile) | Caller::Examiner(_, profile) => Ok(&profile.name),
+        Caller::Acting(acting) => Ok(&acting.profile.name),
         _ => Err(ServiceError::bad_request(
             "this is for somebody who has signed in, and a token has not",
         )),

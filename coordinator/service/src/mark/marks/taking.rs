@@ -89,7 +89,9 @@ pub(super) async fn take(
 /// Whether a sitting that a file names is kept from the caller. Only its examiners and officers mark an examiner's test.
 fn is_hidden(state: &State, caller: &Caller, sitting: SittingId) -> bool {
     match caller.examiner() {
-        Some(examiner) => !state.runs_sitting(examiner, sitting),
+        Some(_) => !state
+            .sitting(sitting)
+            .is_some_and(|one| crate::query::Listed::new(state, caller).has_sitting(one)),
         None => state.is_examiners_sitting(sitting) && !caller.has(Permission::Officers),
     }
 }

@@ -70,39 +70,58 @@ impl Handler for RenewSlips {
         for test in &tests {
             Box::pin(test_sheets::replace_codes(&service, &caller, test)).await?;
         }
-        let before: Vec<_> = service.centre.read(|state| {
-            let all = state.own_slips(exam.id());
-            all.map(|id| (id, present_code(&service, state, id))).collect()
-        });
-        if before.is_empty() {
+        let people: Vec<_> = service.centre.read(|state| state.own_slips(exam.id()).collect());
+        if people.is_empty() {
             return Err(ServiceError::conflict(
                 "no slip was renewed, because this test's slips are another examiner's; ask that examiner or an officer",
             ));
         }
-        let renew = SubjectCommand::Examiners(ExaminerCommand::RenewSlips(exam.id()));
-        service.propose(&caller, Command::Subject(renew)).await?;
-        let renewed = |state: &State| {
-            let entries = before.iter().map(|(id, old)| {
-                let code = present_code(&service, state, *id);
-                (code != *old).then(|| RegistrationEntry {
-                    number: Some(*id),
-                    access_code: code,
-                    patch: Patch::default(),
-                })
-            });
-            entries.collect::<Option<Vec<_>>>()
-        };
-        for chunk in service.wait_until_applied(renewed).await?.chunks(SLIPS_MAX) {
-            let import = ImportRegistrations {
-                exam: exam.name.clone(),
-                body: RegistrationChunk {
-                    entries: chunk.to_vec(),
-                },
-            };
-            Box::pin(import.run(service.clone(), caller.clone())).await?;
-        }
-        Ok(before.into_iter().map(|(id, _)| id).collect())
+        let command = Command::Subject(SubjectCommand::Examiners(ExaminerCommand::RenewSlips(exam.id())));
+        Box::pin(renew(&service, &caller, exam.id(), &people, command)).await?;
+        Ok(people)
     }
+}
+
+/// Proposes `command`, which changes what the codes of `people` are derived from. Then registers the new codes in `exam`,
+/// from where they reach all tests of these people.
+pub(crate) async fn renew(
+    service: &Service,
+    caller: &Caller,
+    exam: ExamId,
+    people: &[CandidateId],
+    command: Command,
+) -> Result<(), ServiceError> {
+    let (name, before): (_, Vec<_>) = service.centre.read(|state| {
+        let codes = people.iter().map(|id| (*id, present_code(service, state, *id)));
+        (state.exam(exam).map(|one| one.name.clone()), codes.collect())
+    });
+    service.propose(caller, command).await?;
+    let renewed = |state: &State| {
+        let entries = before.iter().map(|(id, old)| {
+            let code = present_code(service, state, *id);
+            (code != *old).then(|| RegistrationEntry {
+                number: Some(*id),
+                access_code: code,
+                patch: Patch::default(),
+            })
+        });
+        entries.collect::<Option<Vec<_>>>()
+    };
+    for chunk in service.wait_until_applied(renewed).await?.chunks(SLIPS_MAX) {
+        let import = ImportRegistrations {
+            exam: name.clone().unwrap_or_default(),
+            body: RegistrationChunk {
+                entries: chunk.to_vec(),
+            },
+        };
+        Box::pin(import.run(service.clone(), caller.clone())).await?;
+    }
+    Ok(())
+}
+
+/// Whether the code that a person's slip would be printed with signs them in.
+pub(crate) fn has_working_slip(service: &Service, state: &State, id: CandidateId) -> bool {
+    present_code(service, state, id).is_some_and(|code| works(state, id, &code))
 }
 
 impl Handler for ListSlips {
@@ -159,8 +178,12 @@ fn present_code(service: &Service, state: &State, id: CandidateId) -> Option<Str
 }
 
 /// A colleague reads no code. The owner of a test that has another owner's number reads only its first code, so that the
-/// other owner can end her access by renewing the slip.
+/// other owner can end her access by renewing the slip. A trainer reads a code only while the list has that person in her
+/// group.
 fn may_read(state: &State, caller: &Caller, exam: ExamId, id: CandidateId) -> bool {
+    if caller.trainer().is_some() {
+        return crate::query::Listed::new(state, caller).has_person(id);
+    }
     caller.examiner().is_none_or(|own| {
         let is_owner = state.test(exam).is_some_and(|test| test.owner == own);
         state.issues_slip(own, id) || (is_owner && state.slip_renewed(id).is_none())

@@ -97,6 +97,7 @@ fn account_name(caller: &Caller) -> Option<&str> {
         | Caller::Operator
         | Caller::Officer(_)
         | Caller::Examiner(..)
+        | Caller::Acting(_)
         | Caller::Program(_)
         | Caller::Host => None,
     }

@@ -23,6 +23,7 @@ use crate::{
 
 impl Handler for SaveBank {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        super::check_manager(&caller, self.programme.as_deref())?;
         let _turn = if self.confirmed {
             Some(service.caches.saving_bank.lock().await)
         } else {

@@ -179,6 +179,8 @@ pub enum SubjectCommand {
     Programmes(programmes::ProgrammeCommand) = 35,
     /// Imports a programme's list, or changes one of its people.
     ProgrammeLists(programme_lists::ListCommand) = 36,
+    /// Plans a programme's round, or keeps its tests in line with it.
+    Rounds(rounds::RoundCommand) = 37,
 }
 
 impl SubjectCommand {
@@ -221,6 +223,7 @@ impl SubjectCommand {
             Self::OfficerResets(command) => command,
             Self::Programmes(command) => command,
             Self::ProgrammeLists(command) => command,
+            Self::Rounds(command) => command,
         }
     }
 }
@@ -327,6 +330,7 @@ const GOLDEN: &[fn() -> tests::Golden] = &[
     officer_resets::golden,
     programmes::golden,
     programme_lists::golden,
+    rounds::golden,
 ];
 
 #[cfg(test)]

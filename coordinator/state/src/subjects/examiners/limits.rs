@@ -1,7 +1,7 @@
 //! The limits that keep tests from using up what the board needs: an examiner is refused once three quarters of a
 //! lifetime bound are used by anybody, a district's current tests are bounded, and a batch is short.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use protocol::{
     exam::{self, ExamId},
@@ -65,11 +65,42 @@ impl State {
         district.map_or(Ok(()), |district| self.check_current_room(district))
     }
 
+    /// Describes each bound that would stop the making of this many tests in each district, which have one batch each and
+    /// `people` together.
+    pub fn bounds_hit_by(&self, tests: &BTreeMap<DistrictId, usize>, people: usize) -> Vec<String> {
+        let (registry, capacity) = (&self.registry, self.registry.capacity());
+        let count: usize = tests.values().sum();
+        let lifetime = [
+            ("exams", registry.active.exam_count() + count, capacity.exams),
+            ("papers", registry.papers.len() + count, capacity.papers),
+            ("sittings", registry.sittings.len() + count, capacity.sittings),
+            (
+                "registrations",
+                self.registrations_ever() + people,
+                capacity.registrations,
+            ),
+        ];
+        let full = lifetime.into_iter().filter(|(_, used, max)| used * 4 > max * 3);
+        let full = full.map(|(what, used, max)| {
+            format!("the main server would have {used} {what}, and tests may use {} of its room for {max}; tell an officer", max * 3 / 4)
+        });
+        let crowded = tests.iter().filter_map(|(district, new)| {
+            let room = CURRENT_MAX.saturating_sub(self.current_size(*district)) / 2;
+            (room < *new).then(|| format!(
+                "{} needs {new} tests and has room for {room}, because a district has at most {CURRENT_MAX} tests and batches that are planned or ended in the last 30 days; form larger batches, or plan this later",
+                registry.district_names(&[*district])
+            ))
+        });
+        full.chain(crowded).collect()
+    }
+
+    fn current_size(&self, district: DistrictId) -> usize {
+        let all = self.current_tests(district);
+        all.map(|exam| 1 + self.sittings_in(Some(exam)).count()).sum()
+    }
+
     fn check_current_room(&self, district: DistrictId) -> Result<(), Rejection> {
-        let sizes = self
-            .current_tests(district)
-            .map(|exam| 1 + self.sittings_in(Some(exam)).count());
-        if sizes.sum::<usize>() < CURRENT_MAX {
+        if self.current_size(district) < CURRENT_MAX {
             return Ok(());
         }
         Err(Rejection::NotPossible(format!(

@@ -38,6 +38,7 @@ use crate::{
         portal::PortalCommand,
         programmes::Author,
         results::ResultCommand,
+        rounds::RoundCommand,
         rulings::{Reach, Ruling, RulingCommand},
         slips::SlipCommand,
     },
@@ -409,6 +410,7 @@ fn things_of_subject(command: &SubjectCommand) -> Vec<Thing<'_>> {
         S::Rulings(RulingCommand::Rule(ruling, _)) => things_of_ruling(ruling),
         S::ShownMarks(command) => vec![command.subject(Exam, Thing::Paper)],
         S::HeldMarks(command) => vec![command.examiners_test().map_or(Forbidden, Exam)],
+        S::Rounds(command) => things_of_round(command),
         S::ProgrammeLists(command) => vec![New(Side::Examiner(command.programme()))],
         S::Programmes(command) => vec![command.managed().map_or(Forbidden, |id| New(Side::Examiner(id)))],
         S::ClassLists(command) => [Exam(command.exam())]
@@ -442,6 +444,24 @@ fn things_of_subject(command: &SubjectCommand) -> Vec<Thing<'_>> {
             things
         }
         _ => vec![Forbidden],
+    }
+}
+
+fn things_of_round(command: &RoundCommand) -> Vec<Thing<'static>> {
+    let own = |programme: &ExaminerId| Thing::New(Side::Examiner(*programme));
+    match command {
+        RoundCommand::Plan(programme, _, round) => {
+            let papers = round.slots.iter().map(|slot| Thing::Paper(slot.paper));
+            [own(programme)].into_iter().chain(papers).collect()
+        }
+        RoundCommand::Move(programme, ..)
+        | RoundCommand::Cancel(programme, _)
+        | RoundCommand::Report(programme, ..) => vec![own(programme)],
+        RoundCommand::MakeTest(new) => vec![own(&new.programme)],
+        // These take only people of the programme's list.
+        RoundCommand::Enrol(exam, _) | RoundCommand::TakeOut(exam, _) | RoundCommand::Retime(exam, ..) => {
+            vec![Thing::Exam(*exam)]
+        }
     }
 }
 

@@ -100,6 +100,7 @@ fn subjects_write_their_golden_audit_entries_and_rows() {
             SubjectCommand::TestBanks(_) => Some(with_uploaded_banks()),
             SubjectCommand::ShownMarks(_) => Some(with_a_test()),
             SubjectCommand::ProgrammeLists(_) => Some(crate::programmes::with_programme().state),
+            SubjectCommand::Rounds(_) => Some(crate::rounds::prepare_golden()),
             SubjectCommand::Programmes(_) => Some(crate::programmes::prepare_golden()),
             SubjectCommand::Zone(_) => Some(with_two_officers()),
             SubjectCommand::OfficerResets(_) => Some(with_announced_resets()),

@@ -155,9 +155,16 @@ impl Cluster {
             })
             .await;
         }
-        let account = || centre.read(|state| state.account(&name).unwrap().clone());
+        self.activate(&name).await
+    }
+
+    /// Activates an account without a password or authenticator, and returns a session.
+    pub(crate) async fn activate(&self, name: &str) -> String {
+        let centre = self.running.centre();
+        let propose = async |command| centre.propose("officer asha", command).await.unwrap();
+        let account = || centre.read(|state| state.account(name).unwrap().clone());
         propose(Command::SetCredentials {
-            name: name.clone(),
+            name: name.into(),
             generation: account().generation,
             credentials: Credentials {
                 password_hash: "none".into(),

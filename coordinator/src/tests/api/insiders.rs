@@ -24,6 +24,7 @@ mod officer_resets;
 mod one_pc;
 mod orders;
 mod people;
+mod programmes;
 mod properties;
 mod publications;
 mod questions;

@@ -34,6 +34,8 @@ impl Request {
 pub(super) fn for_examiners() -> Vec<(Spec, Stage)> {
     let mut all = specs();
     all.retain(|spec| OPERATIONS.contains(&spec.name) && !OWN_ACCOUNT.contains(&spec.name));
+    // The wall's tests for programmes send those that name one.
+    all.retain(|spec| !spec.path.starts_with("/api/v1/programmes"));
     // These two go on in the background, so they come after every list.
     all.sort_by_key(|spec| ["DrawPapers", "StartNow"].contains(&spec.name));
     all.into_iter().map(|spec| (spec, stage(spec.name))).collect()

@@ -79,11 +79,11 @@ pub use storage::{
     table::RestoreError,
 };
 pub use subjects::{
-    access, banks, cases, class_lists, closings, countersigned, debarments, deliveries, departures,
-    differences, exam, examiners, hall_codes, held_marks, histories, incidents, irregularities, joint_draws,
-    keys, lan, languages, locks, occupancy, officer_resets, one_pc, places, plans, portal, programme_lists,
-    programmes, results, retirement, rounds, rulings, shares, shifts, shown_marks, sites, slips, test_banks,
-    venues, zone,
+    access, banks, cases, class_lists, closings, completions, countersigned, debarments, deliveries,
+    departures, differences, exam, examiners, hall_codes, held_marks, histories, incidents, irregularities,
+    joint_draws, keys, lan, languages, locks, occupancy, officer_resets, one_pc, places, plans, portal,
+    programme_lists, programmes, results, retirement, rounds, rulings, shares, shifts, shown_marks, sites,
+    slips, test_banks, venues, zone,
 };
 pub use tables::{
     cohorts::{Cohort, Group},
@@ -181,6 +181,8 @@ pub enum SubjectCommand {
     ProgrammeLists(programme_lists::ListCommand) = 36,
     /// Plans a programme's round, or keeps its tests in line with it.
     Rounds(rounds::RoundCommand) = 37,
+    /// Sets the rule for a programme's certificates of completion, or issues or withdraws them.
+    Completions(completions::CompletionCommand) = 38,
 }
 
 impl SubjectCommand {
@@ -224,6 +226,7 @@ impl SubjectCommand {
             Self::Programmes(command) => command,
             Self::ProgrammeLists(command) => command,
             Self::Rounds(command) => command,
+            Self::Completions(command) => command,
         }
     }
 }
@@ -267,6 +270,7 @@ storage::any_table::tables! {
         programmes: programmes::Programmes = programmes::Programmes::new(),
         programme_lists: programme_lists::ProgrammeLists = programme_lists::ProgrammeLists::new(),
         rounds: rounds::Rounds = rounds::Rounds::new(),
+        completions: completions::Completions = completions::Completions::new(),
     }
 }
 
@@ -331,6 +335,7 @@ const GOLDEN: &[fn() -> tests::Golden] = &[
     programmes::golden,
     programme_lists::golden,
     rounds::golden,
+    completions::golden,
 ];
 
 #[cfg(test)]

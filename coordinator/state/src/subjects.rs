@@ -6,6 +6,7 @@ mod case_id;
 pub mod cases;
 pub mod class_lists;
 pub mod closings;
+pub mod completions;
 pub mod countersigned;
 pub mod debarments;
 pub mod deliveries;

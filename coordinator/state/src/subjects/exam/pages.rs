@@ -149,6 +149,7 @@ impl State {
         for exam in person.exams {
             self.note_new_code(exam, at, changes);
         }
+        self.revise_certificate_of(id, at, changes);
     }
 
     /// Copies an access code that was set in the roster to the candidate's exams.

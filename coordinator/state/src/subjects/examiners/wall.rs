@@ -413,6 +413,7 @@ fn things_of_subject(command: &SubjectCommand) -> Vec<Thing<'_>> {
         S::Rounds(command) => things_of_round(command),
         S::ProgrammeLists(command) => vec![New(Side::Examiner(command.programme()))],
         S::Programmes(command) => vec![command.managed().map_or(Forbidden, |id| New(Side::Examiner(id)))],
+        S::Completions(command) => vec![command.managed().map_or(Forbidden, |id| New(Side::Examiner(id)))],
         S::ClassLists(command) => [Exam(command.exam())]
             .into_iter()
             .chain(command.people().map(Person))

@@ -102,6 +102,7 @@ fn subjects_write_their_golden_audit_entries_and_rows() {
             SubjectCommand::ProgrammeLists(_) => Some(crate::programmes::with_programme().state),
             SubjectCommand::Rounds(_) => Some(crate::rounds::prepare_golden()),
             SubjectCommand::Programmes(_) => Some(crate::programmes::prepare_golden()),
+            SubjectCommand::Completions(_) => Some(crate::completions::prepare_golden()),
             SubjectCommand::Zone(_) => Some(with_two_officers()),
             SubjectCommand::OfficerResets(_) => Some(with_announced_resets()),
             _ => None,

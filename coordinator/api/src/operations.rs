@@ -36,6 +36,7 @@ where
     V: results::Visitor + publications::Visitor + portal::Visitor + objections::Visitor,
     V: debarments::Visitor + shifts::Visitor + class_tests::Visitor + class_marks::Visitor,
     V: readiness::Visitor + screening::Visitor + deliveries::Visitor + candidate_data::Visitor,
+    V: crate::programmes::certificates::Visitor,
     V: crate::programmes::charter::Visitor,
 {
     monitoring::Visitor::visit_all(visitor);
@@ -86,6 +87,7 @@ where
     objections::Visitor::visit_all(visitor);
     logs::Visitor::visit_all(visitor);
     crate::programmes::charter::Visitor::visit_all(visitor);
+    crate::programmes::certificates::Visitor::visit_all(visitor);
     accounts::Visitor::visit_all(visitor);
     one_pc::Visitor::visit_all(visitor);
     backups::Visitor::visit_all(visitor);

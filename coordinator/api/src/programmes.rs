@@ -1,3 +1,4 @@
 //! Programmes: owners of tests that are no person, with their lists, rounds and certificates.
 
+pub mod certificates;
 pub mod charter;

@@ -50,6 +50,7 @@ pub(crate) fn all(site: &Site) -> Vec<Route> {
         the_result(),
         the_debarred(),
         the_portal(),
+        the_completions(),
     ]
     .concat();
     // Signing in by link must never work over a network, so only the loopback listener for plain HTTP has this route.
@@ -311,6 +312,16 @@ fn the_debarred() -> Vec<Route> {
         Get "/candidates/debarred/file", prepare::debarments::ExportDebarments => debarments::export;
         Upload "/candidates/debarred", prepare::debarments::ChangeDebarments => debarments::add;
         Post "/candidates/debarred/lift", prepare::debarments::ChangeDebarments => debarments::lift;
+    }
+}
+
+fn the_completions() -> Vec<Route> {
+    use crate::pages::programmes::certificates;
+    routes! {
+        Get "/programmes/{programme}/certificates", programmes::certificates::GetCertificates => certificates::page;
+        Get "/programmes/{programme}/certificates/file", programmes::certificates::ExportCertificates => certificates::file;
+        Post "/programmes/{programme}/certificates/rule", programmes::certificates::SetCertificateRule => certificates::set_rule;
+        Post "/programmes/{programme}/certificates/withdrawals", programmes::certificates::WithdrawCertificates => certificates::withdraw;
     }
 }
 

@@ -1,5 +1,6 @@
 //! Programmes: owners of tests that are no person, with their lists, rounds and certificates.
 
+pub(crate) mod certificates;
 mod charter;
 
 use std::path::PathBuf;
@@ -61,6 +62,9 @@ pub(crate) enum ProgrammeCommand {
         #[arg(long, value_name = "FILE")]
         out: PathBuf,
     },
+    /// Sets the rule for certificates of completion, and lists or withdraws them
+    #[command(subcommand)]
+    Certificates(certificates::CertificatesCommand),
     /// Renews or keeps the slips that a former manager or trainer could print; for managers
     #[command(group = clap::ArgGroup::new("how").required(true))]
     SettleSlips {
@@ -77,6 +81,7 @@ pub(crate) enum ProgrammeCommand {
 
 pub(crate) async fn run(command: ProgrammeCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     match command {
+        ProgrammeCommand::Certificates(command) => certificates::run(command, client, output).await,
         ProgrammeCommand::List => charter::list(client, output).await,
         ProgrammeCommand::Show { programme } => charter::show(programme, client, output).await,
         ProgrammeCommand::Add {

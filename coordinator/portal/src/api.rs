@@ -9,8 +9,10 @@
 //! | `GET /api/v1/exams/{exam}/{number}/papers/{paper}` | a [`protocol::paper::Paper`] |
 //! | `GET /api/v1/exams/{exam}/{number}/keys/{paper}?medium=mr` | a list of [`KeyView`], in the paper's order |
 //! | `POST /api/v1/certificates/check` with [`CertificateQuery`] | [`CertificateCheck`] |
+//! | `POST /api/v1/completions/check` with [`CertificateQuery`] | [`CompletionCheck`] |
 //! | `GET /api/v1/me` | a list of [`MyExam`], newest first. This is the sign-in |
 //! | `GET /api/v1/marks` | the same without objections, so with nothing about any question |
+//! | `GET /api/v1/me/completion?origin=ORIGIN` | [`MyCompletion`], while it is valid. Only one PC uses the browser's origin |
 //! | `GET /api/v1/me/{exam}/sheet` | [`MySheet`] |
 //! | `GET /api/v1/me/{exam}/proof` | the candidate's proof file, of the newest result or else of the provisional key |
 //! | `GET /api/v1/me/{exam}/certificate` | [`MyCertificate`], while it is valid |
@@ -29,6 +31,7 @@
 
 mod certificates;
 mod changes;
+mod completions;
 mod particulars;
 
 use std::collections::BTreeMap;
@@ -55,6 +58,7 @@ use serde::{Deserialize, Serialize};
 
 pub use self::certificates::{CertificateCheck, CertificateQuery, CertificateStatus, MyCertificate};
 pub use self::changes::{Cause, Change, Changes, Revision};
+pub use self::completions::{CompletionCheck, CompletionHeading, CompletionStatus, MyCompletion};
 pub use self::particulars::{
     EarlierCertificate, ElectiveSubject, MyStatement, Particulars, SectionName, SignedList,
 };
@@ -206,6 +210,9 @@ pub struct MyExam {
     /// Whether a test hides ranks. It then gives no proof file, which would have the rank. Omitted if false.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub hides_ranks: bool,
+    /// The person's certificate of completion, if they have one. Only the first exam of a reply has this field.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub completion: Option<CompletionHeading>,
 }
 
 /// A round of objections that ended before the time that the board had announced.

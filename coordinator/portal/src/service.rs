@@ -1,6 +1,7 @@
 //! The portal's operations, independent of HTTP. Each is a blocking function from a caller and a request to a result or
 //! an error.
 
+mod completions;
 mod objecting;
 mod shown_tests;
 
@@ -102,6 +103,7 @@ impl Portal {
                 }
             }
             all.sort_by_key(|one| Reverse(one.publication.live_at));
+            failure = self.add_completion(credentials, &mut all).err().or(failure);
             match failure {
                 Some(error) if all.is_empty() => return Err(error),
                 Some(error) => {

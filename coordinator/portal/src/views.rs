@@ -3,6 +3,7 @@
 
 mod certificate;
 mod changes;
+mod completion;
 mod exam;
 mod groups;
 mod marks_only;

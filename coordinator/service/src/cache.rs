@@ -50,6 +50,8 @@ pub(crate) enum PortalTask {
     Refill,
     /// The leader sends the files of tests.
     Tests,
+    /// The leader sends certificates of completion.
+    Completions,
 }
 
 type WebCheck = (bool, Option<(Instant, Instant)>);

@@ -1,5 +1,6 @@
 //! Programmes: owners of tests that are no person, with their lists, rounds and certificates.
 
+pub(crate) mod certificates;
 pub(crate) mod charter;
 mod leavers;
 pub(crate) mod standings;

@@ -77,6 +77,13 @@ pub fn portal(bytes: &[u8]) -> Option<()> {
             let marks = portal_format::marks::MarksFile::open(file).ok()?;
             marks.marks(&record_key(), CANDIDATE).ok()?.map(drop)
         }
+        FileName::Completions(programme) => {
+            let file = portal_format::completions::CompletionsFile::open(file).ok()?;
+            let id = portal_format::completions::CompletionId::new(&centre(), &programme, "T1");
+            file.holder(&centre().portal_keys(Hash([2; 32])), &id)
+                .ok()?
+                .map(drop)
+        }
         FileName::Test(..) => None,
     }
 }

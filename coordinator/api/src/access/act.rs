@@ -65,6 +65,8 @@ pub enum ActKind {
     Zone,
     /// Lets the portals link to addresses.
     Links,
+    /// Sets the rule for a programme's certificates of completion.
+    CertificateRule,
     /// The centre is older and sends no kind, or is newer and sends a kind that this client does not know.
     #[default]
     #[serde(other)]

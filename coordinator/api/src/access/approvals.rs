@@ -116,6 +116,9 @@ pub struct PendingRequest {
     /// For a change of the time zone, the coming sittings and what to print again.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub zone: Option<Box<crate::machines::zone::ZonePreview>>,
+    /// For the rule of a programme's certificates, what they would say and how many people meet it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub certificate_rule: Option<Box<crate::programmes::certificates::CertificateRulePreview>>,
     /// For a closing, its preview as of now.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub closing: Option<Box<ClosingPreview>>,

@@ -44,6 +44,9 @@ pub const OPERATIONS: &[&str] = &[
     // Her programmes.
     charter::ListProgrammes::SPEC.name,
     charter::GetProgramme::SPEC.name,
+    crate::programmes::certificates::GetCertificates::SPEC.name,
+    crate::programmes::certificates::ExportCertificates::SPEC.name,
+    crate::programmes::certificates::WithdrawCertificates::SPEC.name,
     charter::InviteTrainers::SPEC.name,
     charter::SettleSlips::SPEC.name,
     // Papers and banks.

@@ -1,1 +1,3 @@
 //! Programmes: owners of tests that are no person, with their lists, rounds and certificates.
+
+pub(crate) mod certificates;

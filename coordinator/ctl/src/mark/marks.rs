@@ -217,7 +217,7 @@ fn read(file: &Path) -> Result<Upload, Failure> {
 }
 
 /// Streams a download into the file `out`, or to stdout.
-async fn save(
+pub(crate) async fn save(
     request: impl Operation<Output = Download>,
     out: Option<&Path>,
     client: &Client,

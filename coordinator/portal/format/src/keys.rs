@@ -76,9 +76,12 @@ impl PortalKeys {
         std::array::from_fn(|place| key[place] ^ pad[place])
     }
 
+    pub(crate) fn derive(&self, parts: &[&[u8]]) -> RecordKey {
+        RecordKey(derive(&self.secret.0, parts))
+    }
+
     pub(crate) fn certificate_key(&self, number: &str, check_code: &str) -> RecordKey {
-        let parts = [b"certificate", number.as_bytes(), check_code.as_bytes()];
-        RecordKey(derive(&self.secret.0, &parts))
+        self.derive(&[b"certificate", number.as_bytes(), check_code.as_bytes()])
     }
 }
 

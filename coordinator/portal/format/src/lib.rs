@@ -9,6 +9,7 @@
 //! | [`codes`] | each candidate's [`RecordKey`], wrapped under their access code | when a code is replaced |
 //! | [`schedule`] | when publications go live, and the board's answers to objections | when either changes |
 //! | [`marks`] | of a test: each candidate's encrypted marks, and whether ranks are shown | when anything of the test changes |
+//! | [`completions`] | of a programme: its encrypted certificates of completion | when one changes, or its holder's code |
 //!
 //! The portal returns each candidate's encrypted [`objections`]. [`wire`] has the HTTP routes for both directions.
 //!
@@ -18,6 +19,7 @@
 pub mod board;
 pub mod certificate;
 pub mod codes;
+pub mod completions;
 mod error;
 mod invitation;
 mod keys;

@@ -8,6 +8,7 @@ use crate::Error;
 
 const EXTENSION: &str = ".portal";
 const TEST_SUFFIX: &str = ".test";
+const COMPLETIONS_SUFFIX: &str = ".completions";
 const EXAM_NAME_BYTES_MAX: usize = 100;
 
 /// The name of a signed file. Names sort in the order in which a portal should receive the files: a schedule comes
@@ -22,6 +23,8 @@ pub enum FileName {
     /// A file of a test, such as `test-1.codes.test.portal`. Portals up to 0.7.0 would list a test in public, and take
     /// no file of such a name. The file is signed and stored under [`Self::signed`].
     Test(String, ExamFile),
+    /// The certificates of completion of the programme with this short name, such as `fln-2027.completions.portal`.
+    Completions(String),
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -42,7 +45,7 @@ impl FileName {
     pub fn signed(&self) -> Self {
         match self {
             Self::Test(exam, kind) => Self::Exam(exam.clone(), *kind),
-            Self::Board | Self::Exam(..) => self.clone(),
+            Self::Board | Self::Exam(..) | Self::Completions(_) => self.clone(),
         }
     }
 }
@@ -61,6 +64,7 @@ impl fmt::Display for FileName {
             Self::Board => write!(f, "board{EXTENSION}"),
             Self::Exam(exam, kind) => write!(f, "{exam}.{kind}{EXTENSION}"),
             Self::Test(exam, kind) => write!(f, "{exam}.{kind}{TEST_SUFFIX}{EXTENSION}"),
+            Self::Completions(programme) => write!(f, "{programme}{COMPLETIONS_SUFFIX}{EXTENSION}"),
         }
     }
 }
@@ -84,6 +88,9 @@ impl FromStr for FileName {
             let stem = text.strip_suffix(EXTENSION)?;
             if stem == "board" {
                 return Some(Self::Board);
+            }
+            if let Some(programme) = stem.strip_suffix(COMPLETIONS_SUFFIX) {
+                return is_exam_name(programme).then(|| Self::Completions(programme.into()));
             }
             let of_test = stem.strip_suffix(TEST_SUFFIX);
             let (exam, kind) = of_test

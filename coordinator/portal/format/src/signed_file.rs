@@ -322,10 +322,10 @@ impl SignedFile {
         serde_json::from_slice(&self.read(self.section(name)?)?).map_err(Error::damaged)
     }
 
-    /// Returns the short name of the file's exam, or an empty string for the board's file.
+    /// Returns the short name of the file's exam, or an empty string for a file that belongs to no exam.
     pub(crate) fn exam(&self) -> &str {
         match self.name() {
-            FileName::Board => "",
+            FileName::Board | FileName::Completions(_) => "",
             FileName::Exam(exam, _) | FileName::Test(exam, _) => exam,
         }
     }

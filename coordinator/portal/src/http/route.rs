@@ -25,6 +25,8 @@ pub(super) enum ApiRoute {
     /// Contains the exam's name, the publication's number and the requested part.
     Publication(String, u32, PublicationPart),
     Check,
+    CheckCompletion,
+    MyCompletion,
     SignIn,
     /// The sign-in without objections. One PC's node asks for it while a sitting runs.
     Marks,
@@ -109,11 +111,11 @@ impl Route {
                 ApiRoute::Publication(.., PublicationPart::Proof) => "publication-proof",
                 ApiRoute::Publication(.., PublicationPart::Paper(_)) => "paper",
                 ApiRoute::Publication(.., PublicationPart::Keys(_)) => "keys",
-                ApiRoute::Check => "certificate-check",
+                ApiRoute::Check | ApiRoute::CheckCompletion => "certificate-check",
                 ApiRoute::SignIn | ApiRoute::Marks => "me",
                 ApiRoute::Mine(_, MyPart::Sheet) => "sheet",
                 ApiRoute::Mine(_, MyPart::Proof) => "proof",
-                ApiRoute::Mine(_, MyPart::Certificate) => "certificate",
+                ApiRoute::Mine(_, MyPart::Certificate) | ApiRoute::MyCompletion => "certificate",
                 ApiRoute::Mine(_, MyPart::Statement) => "statement",
                 ApiRoute::Object(_) => "object",
                 ApiRoute::Withdraw(_) => "withdraw",
@@ -154,6 +156,8 @@ impl ApiRoute {
                 Self::Publication(exam.into(), number.parse().ok()?, part)
             }
             ("POST", &["certificates", "check"]) => Self::Check,
+            ("POST", &["completions", "check"]) => Self::CheckCompletion,
+            ("GET", &["me", "completion"]) => Self::MyCompletion,
             ("GET", &["me"]) => Self::SignIn,
             ("GET", &["marks"]) => Self::Marks,
             ("GET", &["me", exam, "sheet"]) => Self::Mine(exam.into(), MyPart::Sheet),

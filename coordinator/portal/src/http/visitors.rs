@@ -62,12 +62,10 @@ pub(super) async fn respond(
             };
             run(site, &site.readers, read).await
         }
-        ApiRoute::Check => {
-            let query = serde_json::from_slice(&body.read(CHECK_BYTES_MAX).await?).map_err(Error::invalid)?;
-            let check =
-                move |portal: &Portal| Ok(reply::json(&portal.check_certificate(&visitor, &query)?, coding));
-            run(site, &site.readers, check).await
+        route @ (ApiRoute::Check | ApiRoute::CheckCompletion) => {
+            check(site, route, visitor, body, coding).await
         }
+        ApiRoute::MyCompletion => my_completion(site, credentials(headers, visitor)?, head).await,
         route @ (ApiRoute::SignIn | ApiRoute::Marks) => {
             let credentials = credentials(headers, visitor)?;
             let read = move |portal: &Portal| sign_in(portal, &credentials, &route, coding);
@@ -92,6 +90,30 @@ pub(super) async fn respond(
             Ok(reply::empty(StatusCode::NO_CONTENT))
         }
     }
+}
+
+async fn check(
+    site: &PublicSite,
+    route: ApiRoute,
+    visitor: Visitor,
+    body: &mut RequestBody,
+    coding: Coding,
+) -> Result<Reply, Error> {
+    let query = serde_json::from_slice(&body.read(CHECK_BYTES_MAX).await?).map_err(Error::invalid)?;
+    let check = move |portal: &Portal| match route {
+        ApiRoute::CheckCompletion => Ok(reply::json(&portal.check_completion(&visitor, &query)?, coding)),
+        _ => Ok(reply::json(&portal.check_certificate(&visitor, &query)?, coding)),
+    };
+    run(site, &site.readers, check).await
+}
+
+async fn my_completion(site: &PublicSite, credentials: Credentials, head: &Parts) -> Result<Reply, Error> {
+    let origin = parameter(&head.uri, "origin").map(str::to_owned);
+    let read = move |portal: &Portal| portal.my_completion(&credentials, origin.as_deref());
+    Ok(reply::json(
+        &run(site, &site.readers, read).await?,
+        reply::coding(&head.headers),
+    ))
 }
 
 fn sign_in(

@@ -8,8 +8,8 @@ use std::{
 
 use exams::{Stage, portal::Timing};
 use portal_format::{
-    ExamFile, FileName, board::Board, codes::Codes, marks::MarksFile, publication::PublicationFile,
-    schedule::Schedule, signed_file::Revision,
+    ExamFile, FileName, board::Board, codes::Codes, completions::CompletionsFile, marks::MarksFile,
+    publication::PublicationFile, schedule::Schedule, signed_file::Revision,
 };
 use protocol::time::Instant;
 
@@ -23,6 +23,8 @@ pub(crate) struct Catalogue {
     pub(crate) generation: u64,
     pub(crate) board: Arc<Board>,
     pub(crate) exams: BTreeMap<String, Exam>,
+    /// The certificates of completion, keyed by their programme's short name.
+    pub(crate) completions: BTreeMap<String, Arc<CompletionsFile>>,
     /// The revisions of the intact files, which the centre need not send again.
     pub(crate) sound: BTreeMap<FileName, Revision>,
     /// The files that cannot be opened, or that a request or `doctor` has found damaged.
@@ -78,7 +80,11 @@ impl Catalogue {
                     .publications
                     .insert(one.manifest.heading.number, one);
             }
-            (_, FileName::Board | FileName::Test(..)) => {}
+            (Opened::Completions(one), FileName::Completions(programme)) => {
+                self.completions.insert(programme.clone(), one);
+            }
+            (Opened::Completions(_), _)
+            | (_, FileName::Board | FileName::Test(..) | FileName::Completions(_)) => {}
         }
     }
 

@@ -49,6 +49,10 @@ pub(crate) enum InstallError {
         "it lacks notices or details of the board that this portal shows; post those notices again, and save the board's details again"
     )]
     LacksNotices,
+    #[error(
+        "it lacks {0} of the certificates that this portal shows, so the main server was restored; wait until that has issued them again, or delete the portal's file to give them up"
+    )]
+    LacksCertificates(u32),
     #[error("it has more than {} GiB", FILE_BYTES_MAX >> 30)]
     TooLarge,
     #[error("the upload has {0} bytes so far; begin again at offset 0")]
@@ -170,6 +174,11 @@ impl Library {
         {
             return Err(InstallError::LacksNotices);
         }
+        if let (Opened::Completions(new), Some(Opened::Completions(held))) = (&new, &held)
+            && new.head.count < held.head.count
+        {
+            return Err(InstallError::LacksCertificates(held.head.count - new.head.count));
+        }
         if let FileName::Exam(exam, _) = name
             && let Some(exam) = self.catalogue().exams.get(exam)
         {
@@ -209,7 +218,7 @@ fn fits(new: &Opened, exam: &Exam, now: Instant) -> Result<(), InstallError> {
                 .find(|number| !stays(number));
             lost.map_or(Ok(()), |number| Err(InstallError::TakesBack(number)))
         }
-        Opened::Board(..) | Opened::Codes(_) | Opened::Marks(_) => Ok(()),
+        Opened::Board(..) | Opened::Codes(_) | Opened::Marks(_) | Opened::Completions(_) => Ok(()),
     }
 }
 
@@ -239,6 +248,6 @@ fn is_of_lost_test(new: &Opened, exam: &Exam) -> bool {
         && match new {
             Opened::Publication(_) => !lineage.contains(&revision),
             Opened::Schedule(_) => revision < codes.file().revision(),
-            Opened::Board(..) | Opened::Codes(_) | Opened::Marks(_) => false,
+            Opened::Board(..) | Opened::Codes(_) | Opened::Marks(_) | Opened::Completions(_) => false,
         }
 }

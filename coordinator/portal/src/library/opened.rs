@@ -3,8 +3,8 @@
 use std::{fs::File, sync::Arc};
 
 use portal_format::{
-    Error, ExamFile, FileName, board::Board, codes::Codes, marks::MarksFile, publication::PublicationFile,
-    schedule::Schedule, signed_file::SignedFile,
+    Error, ExamFile, FileName, board::Board, codes::Codes, completions::CompletionsFile, marks::MarksFile,
+    publication::PublicationFile, schedule::Schedule, signed_file::SignedFile,
 };
 
 #[derive(Clone)]
@@ -14,6 +14,7 @@ pub(super) enum Opened {
     Publication(Arc<PublicationFile>),
     Schedule(Arc<Schedule>),
     Marks(Arc<MarksFile>),
+    Completions(Arc<CompletionsFile>),
 }
 
 impl Opened {
@@ -28,6 +29,7 @@ impl Opened {
             FileName::Exam(_, ExamFile::Codes) => Self::Codes(Codes::open(file)?.into()),
             FileName::Exam(_, ExamFile::Schedule) => Self::Schedule(Schedule::open(file)?.into()),
             FileName::Exam(_, ExamFile::Marks) => Self::Marks(MarksFile::open(file)?.into()),
+            FileName::Completions(_) => Self::Completions(CompletionsFile::open(file)?.into()),
             FileName::Test(..) => return Err(Error::Damaged("no file is signed under such a name".into())),
             FileName::Exam(_, ExamFile::Publication(_)) => {
                 Self::Publication(PublicationFile::open(file, board_key)?.into())
@@ -42,13 +44,14 @@ impl Opened {
             Self::Publication(one) => one.file(),
             Self::Schedule(one) => one.file(),
             Self::Marks(one) => one.file(),
+            Self::Completions(one) => one.file(),
         }
     }
 
     pub(super) fn check_whole(&self) -> Result<(), Error> {
         match self {
             Self::Publication(one) => one.check_whole(),
-            Self::Board(..) | Self::Codes(_) | Self::Schedule(_) | Self::Marks(_) => {
+            Self::Board(..) | Self::Codes(_) | Self::Schedule(_) | Self::Marks(_) | Self::Completions(_) => {
                 self.file().check_whole()
             }
         }

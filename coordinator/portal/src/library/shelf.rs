@@ -61,7 +61,9 @@ impl TestShelf {
     ) -> Result<Installed, InstallError> {
         match name {
             FileName::Test(exam, _) => self.library(exam)?.import(source, &name.signed(), disk, now),
-            FileName::Board | FileName::Exam(..) => main.import(source, name, disk, now),
+            FileName::Board | FileName::Exam(..) | FileName::Completions(_) => {
+                main.import(source, name, disk, now)
+            }
         }
     }
 

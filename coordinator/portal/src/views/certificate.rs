@@ -185,7 +185,7 @@ pub(super) fn status_of(status: Option<Status>) -> CertificateStatus {
 
 /// Renders `address` as the rows of a QR code. Returns no rows if it is too long (thousands of bytes); the number and
 /// check code can still be typed.
-fn qr(address: &str) -> Vec<String> {
+pub(super) fn qr(address: &str) -> Vec<String> {
     let Ok(code) = QrCode::with_error_correction_level(address, EcLevel::M) else {
         return Vec::new();
     };

@@ -55,6 +55,7 @@ impl SignedIn<'_> {
             is_test: self.exam.marks.is_some(),
             is_marks_only: false,
             may_lack_others: false,
+            completion: None,
             objections: objections
                 .into_iter()
                 .map(|one| my_objection(self, one))

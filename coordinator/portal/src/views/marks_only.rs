@@ -61,6 +61,7 @@ impl Snapshot {
             orders: Vec::new(),
             objecting: Objecting::Closed,
             may_lack_others: false,
+            completion: None,
             objections: Vec::new(),
             objections_url: None,
             takes_sheet_objections: false,

@@ -161,6 +161,14 @@ fn of_subject<'a>(state: &State, service: &'a Service, command: &'a SubjectComma
             Declaration::new(ActKind::Access, None)
                 .with(|request| request.warning = Some(risks::OF_GRANTS.into()))
         }
+        SubjectCommand::Completions(state::completions::CompletionCommand::SetRule(programme, rule)) => {
+            let name = state.examiner_name(*programme);
+            Declaration::new(ActKind::CertificateRule, None)
+                .with(|request| request.what = format!("the rule for the certificates of programme {name}"))
+                .preview(crate::programmes::certificates::preview(
+                    service, *programme, rule,
+                ))
+        }
         SubjectCommand::Zone(ZoneCommand::Change(to)) => of_zone(service, to),
         SubjectCommand::Results(command) => of_results(state, service, command),
         SubjectCommand::Countersigned(inner) => of_countersigned(state, service, inner.command()),

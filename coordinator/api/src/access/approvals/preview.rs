@@ -9,6 +9,7 @@ use crate::{
     exam_day::amendments::AmendmentPreview,
     machines::zone::ZonePreview,
     prepare::{debarments::DebarmentPreview, shifts::ReleasesPreview},
+    programmes::certificates::CertificateRulePreview,
     publish::{
         publications::PublicationPreview,
         results::{AdjustmentPreview, OrderPreview, RulesPreview},
@@ -85,6 +86,8 @@ previews! {
     Releases(ReleasesPreview) in releases,
     /// The coming sittings in the new time zone, and what to print again.
     Zone(ZonePreview) in zone,
+    /// What a programme's certificates would say, and how many people meet their rule.
+    CertificateRule(CertificateRulePreview) in certificate_rule,
 }
 
 impl ActPreview {

@@ -113,6 +113,9 @@ pub(crate) async fn approve(cx: Context) -> PageResult {
         ActKind::Publication => in_exam("/publications"),
         ActKind::Debarment => crate::pages::prepare::debarments::ADDRESS.into(),
         ActKind::Zone => crate::pages::machines::zone::ADDRESS.into(),
+        ActKind::CertificateRule => asked.certificate_rule.map_or("/programmes".into(), |preview| {
+            format!("/programmes/{}/certificates", preview.programme)
+        }),
         ActKind::Links => "/portal".into(),
         ActKind::Sharing => "/banks".into(),
         ActKind::NodeRemoval => "/machines".into(),

@@ -26,6 +26,7 @@ impl View for ActPreview {
             Self::Adjustment(preview) => results::view::adjustment_preview(preview),
             Self::Publication(preview) => publications::view::preview(preview),
             Self::WriteOff(site) => printable(&site.to_string()),
+            Self::CertificateRule(preview) => crate::programmes::certificates::preview(preview),
             Self::Zone(preview) => crate::machines::zone::preview(preview),
             Self::Marks(marks) => marks.iter().map(requested_mark).collect::<Vec<_>>().join("\n"),
         };

@@ -35,7 +35,9 @@ fn read_and_check(file: &File, key: &str) -> Result<(), Error> {
     let file = SignedFile::open(file.try_clone()?, key)?;
     match file.name().clone() {
         FileName::Board => Board::read(&file).and_then(|_| file.check_whole()),
-        FileName::Test(..) | FileName::Exam(_, ExamFile::Marks) => file.check_whole(),
+        FileName::Test(..) | FileName::Completions(_) | FileName::Exam(_, ExamFile::Marks) => {
+            file.check_whole()
+        }
         FileName::Exam(_, ExamFile::Codes) => {
             let codes = Codes::open(file)?;
             codes.record_key(&portal(), QUALIFIED, &code_of(QUALIFIED))?;

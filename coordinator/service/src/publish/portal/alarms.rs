@@ -60,9 +60,14 @@ fn problems(service: &Service, url: &str) -> Vec<String> {
 }
 
 pub(super) fn of_leader(service: &Service, url: &str) -> Vec<String> {
-    [PortalTask::Sync, PortalTask::Refill, PortalTask::Tests]
-        .map(|task| found(service, url, task))
-        .concat()
+    [
+        PortalTask::Sync,
+        PortalTask::Refill,
+        PortalTask::Tests,
+        PortalTask::Completions,
+    ]
+    .map(|task| found(service, url, task))
+    .concat()
 }
 
 fn found(service: &Service, url: &str, task: PortalTask) -> Vec<String> {

@@ -23,6 +23,7 @@ use portal_format::{
 use protocol::{exam::ExamId, ids::CandidateId, time::Instant};
 use state::State;
 
+use super::completion_sync;
 use crate::{Caller, Handler, Service, ServiceError, blocking, publish::results};
 
 /// The number of candidates that are read while holding the state's lock.
@@ -91,6 +92,7 @@ fn require_approved(state: &State) -> Result<(), ServiceError> {
 /// it never leaves the centre. The files of tests are not among these: see [`of_test`].
 pub(super) fn wanted(state: &State) -> BTreeMap<FileName, Revision> {
     let mut all = BTreeMap::from([(FileName::Board, state.board_revision().0)]);
+    all.extend(completion_sync::wanted(state));
     for exam in state.scheduled_exams() {
         let (id, name) = (exam.id(), |file| FileName::Exam(exam.name.clone(), file));
         let Some(revision) = state.schedule_revision(id) else {
@@ -121,7 +123,7 @@ pub(super) fn of_test(state: &State, id: ExamId) -> BTreeMap<FileName, Revision>
 fn is_wanted(state: &State, name: &FileName) -> bool {
     match name {
         FileName::Test(exam, _) => of_test(state, ExamId::of(exam)).contains_key(name),
-        FileName::Board | FileName::Exam(..) => wanted(state).contains_key(name),
+        FileName::Board | FileName::Exam(..) | FileName::Completions(_) => wanted(state).contains_key(name),
     }
 }
 
@@ -134,7 +136,7 @@ fn publications(state: &State, id: ExamId) -> impl Iterator<Item = (ExamFile, Re
 
 pub(super) fn shown(name: &FileName, revision: Revision) -> PortalFile {
     let (exam, publication) = match name {
-        FileName::Board => (None, None),
+        FileName::Board | FileName::Completions(_) => (None, None),
         FileName::Exam(exam, file) | FileName::Test(exam, file) => {
             let number = match file {
                 ExamFile::Publication(number) => Some(*number),
@@ -165,6 +167,7 @@ pub(super) async fn make(service: &Service, name: FileName) -> Result<File, Serv
         let out = BufWriter::with_capacity(CHUNK_BYTES_MAX, &file);
         match &name {
             FileName::Board => write_board(&service, out),
+            FileName::Completions(programme) => completion_sync::write(&service, programme, out),
             FileName::Exam(exam, kind) | FileName::Test(exam, kind) => match kind {
                 ExamFile::Codes => write_codes(&service, exam, out),
                 ExamFile::Schedule => write_schedule(&service, exam, out),

@@ -154,6 +154,11 @@ fn problem(status: &Status, name: &FileName, state: PortalFileState) -> Option<S
         FileName::Board => {
             "a newer file of the board than this main server, which has its name, addresses and notices; post any notice again that only the portal shows, and save the board's details again".to_owned()
         }
+        FileName::Completions(programme) => {
+            format!(
+                "newer certificates of programme {programme} than this main server; set its rule again if that is lost, show its lost marks again, and confirm its lost withdrawals again"
+            )
+        }
         FileName::Exam(exam, ExamFile::Codes) => {
             format!(
                 "newer access codes for exam {exam} than this main server; give those candidates a new code again"

@@ -12,7 +12,7 @@ use protocol::exam::ExamId;
 use state::portal::{Portal, PortalCommand};
 use tokio::time::Instant;
 
-use super::{alarms, evidence_copier, files, refill, status, test_sync};
+use super::{alarms, completion_sync, evidence_copier, files, refill, status, test_sync};
 use crate::{
     Service, ServiceError,
     cache::PortalTask,
@@ -82,7 +82,15 @@ impl PortalSync {
             let takers = served.iter().filter(|one| one.takes_objections);
             let refills = takers.map(|one| refill::run(service, one).boxed());
             let tests = served.iter().map(|one| test_sync::run(service, one).boxed());
-            let mut loops: FuturesUnordered<_> = watches.chain(syncs).chain(refills).chain(tests).collect();
+            let completions = served
+                .iter()
+                .map(|one| completion_sync::run(service, one).boxed());
+            let all = watches
+                .chain(syncs)
+                .chain(refills)
+                .chain(tests)
+                .chain(completions);
+            let mut loops: FuturesUnordered<_> = all.collect();
             while duties() == begun {
                 tokio::select! {
                     Some(()) = loops.next() => {}
@@ -154,6 +162,7 @@ impl Syncer {
 
     async fn send_files(&mut self, said: &Status) {
         let mut lacking = self.service.centre.read(files::wanted);
+        lacking.retain(|name, _| !matches!(name, FileName::Completions(_)));
         lacking.retain(|name, revision| {
             matches!(
                 status::file_state(said, name, Some(*revision)),

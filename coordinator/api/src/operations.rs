@@ -37,6 +37,7 @@ where
     V: debarments::Visitor + shifts::Visitor + class_tests::Visitor + class_marks::Visitor,
     V: readiness::Visitor + screening::Visitor + deliveries::Visitor + candidate_data::Visitor,
     V: crate::programmes::certificates::Visitor,
+    V: crate::programmes::marks::Visitor,
     V: crate::programmes::charter::Visitor,
 {
     monitoring::Visitor::visit_all(visitor);
@@ -60,6 +61,7 @@ where
     class_tests::Visitor::visit_all(visitor);
     class_marks::Visitor::visit_all(visitor);
     reports::Visitor::visit_all(visitor);
+    crate::programmes::marks::Visitor::visit_all(visitor);
     papers::Visitor::visit_all(visitor);
     shares::Visitor::visit_all(visitor);
     banks::Visitor::visit_all(visitor);

@@ -2,3 +2,4 @@
 
 pub mod certificates;
 pub mod charter;
+pub mod marks;

@@ -152,6 +152,11 @@ fn for_examiners() -> Vec<Route> {
         Get "/report/file", publish::reports::GetReport => reports::file;
         Get "/exams/{exam}/report", publish::reports::GetReport => reports::of_exam;
         Get "/tests", access::examiners::ListTests => examiners::list;
+        Get "/programmes/{programme}/report", publish::reports::GetReport => reports::of_rounds;
+        Get "/programmes/{programme}/marks", programmes::marks::ExportRoundMarks => reports::marks_of_rounds;
+        Get "/programmes/{programme}/corrections", mark::corrections::ListDisagreements => corrections::page;
+        Post "/programmes/{programme}/corrections", mark::corrections::ChooseKey => corrections::choose;
+        Get "/programmes/{programme}/corrections/questions", programmes::marks::AnalyseRound => corrections::questions;
         Get "/corrections", mark::corrections::ListDisagreements => corrections::page;
         Post "/corrections", mark::corrections::ChooseKey => corrections::choose;
         Post "/exams/{exam}/options", access::examiners::SetTestOptions => examiners::set_options;

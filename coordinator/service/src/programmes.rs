@@ -3,4 +3,6 @@
 pub(crate) mod certificates;
 pub(crate) mod charter;
 mod leavers;
+pub(crate) mod selection;
 pub(crate) mod standings;
+mod workbook;

@@ -121,6 +121,8 @@ pub const OPERATIONS: &[&str] = &[
     crate::publish::results::SummariseExam::SPEC.name,
     crate::publish::reports::GetReport::SPEC.name,
     crate::publish::reports::ListReportChoices::SPEC.name,
+    crate::programmes::marks::ExportRoundMarks::SPEC.name,
+    crate::programmes::marks::AnalyseRound::SPEC.name,
 ];
 
 /// The names of the operations that a programme's trainer may call, about the groups that she trains. None of them shows
@@ -166,6 +168,7 @@ pub const TRAINERS_OPERATIONS: &[&str] = &[
     crate::publish::class_marks::GetMarkList::SPEC.name,
     crate::publish::reports::GetReport::SPEC.name,
     crate::publish::reports::ListReportChoices::SPEC.name,
+    crate::programmes::marks::ExportRoundMarks::SPEC.name,
 ];
 
 /// Those of [`OPERATIONS`] that nobody calls for a programme, because its list and its rounds decide who sits what.

@@ -92,4 +92,8 @@ const HARMLESS: &[&str] = &[
     "skip",
     "status",
     "topics",
+    "round",
+    "rounds",
+    "trainer",
+    "workbook",
 ];

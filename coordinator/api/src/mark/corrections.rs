@@ -13,20 +13,32 @@ operations! {
     /// Reports how many of the caller's tests still wait for her corrections. Lists and reports have the new marks at
     /// once, and candidates see them when their test's turn has come.
     Get "/api/v1/corrections/progress", Records,
-    GetCorrectionProgress {} => CorrectionProgress;
+    GetCorrectionProgress {
+        /// Asks about this programme, as its manager.
+        programme: Option<String>,
+    } => CorrectionProgress;
 
     /// Lists the questions that have different keys in the caller's closed tests and banks, and those to which a
     /// correction could not be applied. Their tests show no marks until she has decided.
     Get "/api/v1/corrections/disagreements", Records,
-    ListDisagreements {} => Disagreements;
+    ListDisagreements {
+        /// Asks about this programme, as its manager.
+        programme: Option<String>,
+    } => Disagreements;
 
     /// Reports which tests would get the key that one copy of a question has. Changes nothing.
     Post "/api/v1/corrections/preview", Officers [Shows("preview of a key correction")],
-    PreviewKeyChoice {} with KeyChoice => KeyPreview;
+    PreviewKeyChoice {
+        /// Asks about this programme, as its manager.
+        programme: Option<String>,
+    } with KeyChoice => KeyPreview;
 
     /// Says that one copy of a question has the right key. That is a correction like any other.
     Post "/api/v1/corrections", Officers,
-    ChooseKey {} with KeyChoice => Decided;
+    ChooseKey {
+        /// Decides for this programme, as its manager.
+        programme: Option<String>,
+    } with KeyChoice => Decided;
 }
 
 /// How far the main server is with an examiner's corrections.
@@ -71,7 +83,7 @@ pub struct KeyInUse {
     pub item: ItemNo,
     /// The key in words.
     pub key: String,
-    /// The titles of the tests that have it.
+    /// The titles of the tests or rounds that have it.
     pub tests: Vec<String>,
     /// The titles of the banks that have it.
     pub banks: Vec<String>,

@@ -34,6 +34,9 @@ pub struct KeyCorrected {
     /// Whether the paper is a test's, so that the correction holds in all tests of its examiner.
     #[serde(default)]
     pub is_in_test: bool,
+    /// The short name of the programme that owns that test.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub programme: Option<String>,
     /// The pending request, if the correction waits for a second officer. The other fields then describe what the
     /// correction would do.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -62,6 +65,13 @@ pub struct KeyPreview {
     /// The lines that would be accepted but look like mistakes.
     #[serde(default)]
     pub warnings: Vec<InputError>,
+}
+
+impl KeyPreview {
+    /// Returns the number of other tests that have a corrected question, counting each test of a round.
+    pub fn other_tests(&self) -> u32 {
+        self.tests.iter().map(|one| one.tests_in_round.unwrap_or(1)).sum()
+    }
 }
 
 /// An item's correct answer before and after a correction, in the question's own words.
@@ -127,17 +137,21 @@ pub struct MarksChange {
     pub why: String,
 }
 
-/// Another test that has a question which is being corrected.
+/// Another test that has a question which is being corrected, or several tests of one round.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ReachedTest {
-    /// Its short name.
+    /// The test's short name, or the round's number.
     pub name: String,
-    /// Its title.
+    /// The title of the test or the round.
     pub title: String,
+    /// For a round, the number of its tests in which the correction has this effect. A round cannot be left out.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tests_in_round: Option<u32>,
     /// What the correction does there.
     pub effect: TestEffect,
-    /// How many of its candidates gain marks, and how many lose some. It is counted for the newest 20 tests that change.
+    /// How many of its candidates gain marks, and how many lose some. It is counted for the newest 20 tests that change,
+    /// and for the newest rounds with up to 2,000 tests in all.
     pub gain_and_lose: Option<(u64, u64)>,
 }
 

@@ -192,7 +192,12 @@ fn about(sheet: &mut Worksheet, found: &ExamsReport, zone: &Zone) -> Result<(), 
     header(
         sheet,
         4,
-        ["Test or exam", "Short name", "District", "Day"].into_iter(),
+        if found.has_rounds {
+            ["Round", "Number", "", "First day"]
+        } else {
+            ["Test or exam", "Short name", "District", "Day"]
+        }
+        .into_iter(),
     )?;
     sheet
         .set_column_width(0, 50)?
@@ -212,7 +217,7 @@ fn about(sheet: &mut Worksheet, found: &ExamsReport, zone: &Zone) -> Result<(), 
     }
     let mut general = "This report is computed from the present marks, and is not signed.".to_owned();
     if found.report.has_gain {
-        general += " Before is the first of these tests that lists a person, and after is the last.";
+        general += " Before is the first of these that lists a person, and after is the last.";
     }
     sheet
         .write_column(

@@ -27,6 +27,9 @@ const NAMED_MAX: usize = 5;
 
 #[derive(Debug, Args)]
 pub(crate) struct CorrectionOptions {
+    /// Those of this programme, as its manager
+    #[arg(long, value_name = "NAME")]
+    programme: Option<String>,
     /// Say that this copy has the right key, such as 3v1:7
     #[arg(long, value_name = "PAPER:QUESTION", value_parser = copy)]
     choose: Option<(String, u16)>,
@@ -48,9 +51,15 @@ fn copy(text: &str) -> Result<(String, u16), &'static str> {
 }
 
 pub(crate) async fn run(options: CorrectionOptions, client: &Client, output: &Output) -> Result<(), Failure> {
+    let (programme, name) = (|| options.programme.clone(), options.programme.as_deref());
     let Some((paper, item)) = options.choose else {
-        follow(client, output).await;
-        return output.show(&client.call(ListDisagreements {}).await?, disagreements);
+        follow(name, client, output).await;
+        let found = client
+            .call(ListDisagreements {
+                programme: programme(),
+            })
+            .await?;
+        return output.show(&found, |found| disagreements(found, name));
     };
     let body = KeyChoice {
         paper,
@@ -60,19 +69,31 @@ pub(crate) async fn run(options: CorrectionOptions, client: &Client, output: &Ou
     let approver = Approver::new(client, output)
         .dry_run(options.dry_run)
         .yes(options.yes);
-    let preview = PreviewKeyChoice { body: body.clone() };
+    let preview = PreviewKeyChoice {
+        programme: programme(),
+        body: body.clone(),
+    };
     if approver.review(preview, "Is this key right?").await?.is_none() {
         return Ok(());
     }
-    let decided = approver.approve(ChooseKey { body }).await?;
-    follow(client, output).await;
+    let decided = approver
+        .approve(ChooseKey {
+            programme: programme(),
+            body,
+        })
+        .await?;
+    follow(name, client, output).await;
     output.show(&decided, summary)
 }
 
 /// Shows the progress until all tests have the caller's corrections. They are stored already, so nothing here fails.
-pub(super) async fn follow(client: &Client, output: &Output) {
+pub(super) async fn follow(programme: Option<&str>, client: &Client, output: &Output) {
     let (bar, mut idle_polls) = (output.bar(Some(0), "correcting your tests"), 0);
-    while let Ok(progress) = client.call(GetCorrectionProgress {}).await
+    while let Ok(progress) = client
+        .call(GetCorrectionProgress {
+            programme: programme.map(str::to_owned),
+        })
+        .await
         && progress.is_running
     {
         idle_polls = if bar.position() == u64::from(progress.done) {
@@ -98,7 +119,7 @@ pub(super) async fn follow(client: &Client, output: &Output) {
 pub(crate) async fn remind(client: &Client, output: &Output) {
     if let Ok(Disagreements {
         total: total @ 1.., ..
-    }) = client.call(ListDisagreements {}).await
+    }) = client.call(ListDisagreements { programme: None }).await
     {
         let questions = counted(total, "question has", "questions have");
         output.warn(&format!(
@@ -107,7 +128,7 @@ pub(crate) async fn remind(client: &Client, output: &Output) {
     }
 }
 
-fn disagreements(found: &Disagreements) -> String {
+fn disagreements(found: &Disagreements, programme: Option<&str>) -> String {
     let Some(first) = found.questions.first().and_then(|one| one.keys.first()) else {
         return "no question of a closed test waits for you to choose its key".to_owned();
     };
@@ -122,8 +143,9 @@ fn disagreements(found: &Disagreements) -> String {
         lines.extend(question.keys.iter().map(key_in_use));
     }
     lines.push(format!(
-        "{} in doubt. Choose the right key of each, for example:\n  parikshactl test corrections --choose {}:{}",
+        "{} in doubt. Choose the right key of each, for example:\n  parikshactl test corrections{} --choose {}:{}",
         counted(found.total, "question is", "questions are"),
+        programme.map_or_default(|name| format!(" --programme {name}")),
         first.paper,
         first.item
     ));
@@ -148,5 +170,8 @@ pub(super) fn reached(test: &ReachedTest) -> String {
         (TestEffect::Same, _) => "has this key already".into(),
         (TestEffect::LeftOut, _) => "is left out".to_owned(),
     };
-    format!("also {} ({}): {effect}", test.name, printable(&test.title))
+    let round = test
+        .tests_in_round
+        .map_or_default(|count| format!("{} of round ", counted(count, "test", "tests")));
+    format!("also {round}{} ({}): {effect}", test.name, printable(&test.title))
 }

@@ -47,7 +47,7 @@ pub(crate) async fn correct(
     };
     let corrected: KeyCorrected = approver.approve(request).await?;
     if corrected.is_in_test && corrected.waits.is_none() {
-        corrections::follow(client, output).await;
+        corrections::follow(corrected.programme.as_deref(), client, output).await;
     }
     output.show(&corrected, correction)
 }
@@ -66,7 +66,7 @@ fn correction(corrected: &KeyCorrected) -> String {
     );
     if corrected.is_in_test {
         return format!(
-            "{done} It holds in all tests of its examiner that were not left out, and their marks follow."
+            "{done} It holds in all tests of its owner that were not left out, and their marks follow."
         );
     }
     if let Some(exam) = &corrected.exam {

@@ -18,6 +18,15 @@ use crate::{
 pub(crate) struct ReportOptions {
     /// The short names of closed tests or exams [default: all your closed tests]
     exams: Vec<String>,
+    /// Report on this programme's rounds
+    #[arg(long, value_name = "NAME", conflicts_with_all = ["exams", "bank", "from", "until", "join_by_name"])]
+    programme: Option<String>,
+    /// Its rounds, such as 1,2. Of a round and its repeats, the best attempt counts [default: the newest, and with --gain the newest two]
+    #[arg(long, value_name = "NUMBERS", requires = "programme")]
+    rounds: Option<String>,
+    /// Only the people of this trainer
+    #[arg(long, value_name = "NAME", requires = "programme")]
+    trainer: Option<String>,
     /// Only the tests that have most of their questions from the bank with this title
     #[arg(long, value_name = "TITLE")]
     bank: Option<String>,
@@ -33,7 +42,7 @@ pub(crate) struct ReportOptions {
     /// The columns: topic, unit, outcome, section, tag, sheet, bloom, level or difficulty [default: the first that the questions have]
     #[arg(long, value_name = "KIND")]
     topics: Option<String>,
-    /// The rows: district, batch, person, or a column of the list [default: the first that divides the people]
+    /// The rows: district, trainer, batch, person, or a column of the list [default: the first that divides the people]
     #[arg(long, value_name = "GROUPS")]
     by: Option<String>,
     /// Compare each person's first test with their last
@@ -58,6 +67,9 @@ pub(crate) async fn run(options: ReportOptions, client: &Client, output: &Output
         ));
     }
     let request = GetReport {
+        programme: options.programme,
+        rounds: options.rounds,
+        trainer: options.trainer,
         exams: (!options.exams.is_empty()).then(|| options.exams.join(",")),
         bank: options.bank,
         districts: options.districts,
@@ -94,12 +106,25 @@ fn cell(figure: Figure) -> String {
 }
 
 fn text(found: &ExamsReport) -> String {
-    let (report, exams) = (&found.report, counted(found.exams.len(), "test", "tests"));
+    let (one, many) = if found.has_rounds {
+        ("round", "rounds")
+    } else {
+        ("test", "tests")
+    };
+    let (report, mut exams) = (&found.report, counted(found.exams.len(), one, many));
+    if found.has_rounds {
+        let each = found
+            .exams
+            .iter()
+            .map(|row| format!("{}: {}", row.name, output::printable(&row.title)));
+        exams = format!("{exams} ({})", each.collect::<Vec<_>>().join("; "));
+    }
     let mut lines = Vec::new();
     if report.everybody.is_none() {
         lines.push(match found.exams.len() {
+            0 if found.has_rounds => "No round has marks yet.".into(),
             0 => "No closed test fits this choice.".into(),
-            1 if report.has_gain => "A gain needs two tests: name the earlier and the later one.".into(),
+            1 if report.has_gain => format!("A gain needs two {many}: name the earlier and the later one."),
             _ if report.has_gain => format!("Nobody has marks in two of these {exams}."),
             _ => format!("Nobody has marks in {exams}."),
         });
@@ -124,9 +149,9 @@ fn text(found: &ExamsReport) -> String {
                 .collect()
         });
         let gain = if report.has_gain {
-            ", in each person's last test and their first"
+            format!(", in each person's last {one} and their first")
         } else {
-            ""
+            String::new()
         };
         lines.push(output::table(&header, rows));
         lines.push(format!(

@@ -101,7 +101,7 @@ fn report(
         sitting,
         paper: &paper,
         key,
-        analysis,
+        analyses: std::slice::from_ref(analysis),
     };
     let (mut doubted, mut typed_answers) = (BTreeMap::new(), BTreeMap::new());
     for finding in findings(service, version, own)?.iter() {

@@ -19,22 +19,24 @@ use protocol::{
 
 use crate::prepare::questions::{KeyedCopy, Translation, fingerprints};
 
-/// One analysed sitting, whose key must be unsealed.
+/// One analysed sitting, whose key must be unsealed. It may stand for several that had the same questions and key.
 pub(crate) struct Batch<'a> {
     pub(crate) sitting: SittingId,
     pub(crate) paper: &'a Paper,
     pub(crate) key: &'a AnswerKey,
-    pub(crate) analysis: &'a Analysis,
+    pub(crate) analyses: &'a [Analysis],
 }
 
 /// What the answers say about one question, in all batches that had it with the same key.
 pub(crate) struct Finding {
     /// The question's number in each of those batches. It is never empty.
-    copies: Vec<(SittingId, ItemNo)>,
+    pub(crate) copies: Vec<(SittingId, ItemNo)>,
     /// The paper of the first copy, to whose options `evidence` refers.
     paper: PaperRef,
     question: String,
-    evidence: KeyEvidence,
+    pub(crate) evidence: KeyEvidence,
+    /// The number of sittings that `evidence` counts.
+    batches: usize,
     /// The answer that has a clear majority against the key, in the question's words.
     pub(crate) rival: Option<String>,
 }
@@ -71,6 +73,7 @@ pub(crate) fn find(batches: &[Batch<'_>]) -> Vec<Finding> {
                 found.len() - 1
             });
             let finding = &mut found[index].1;
+            finding.batches += batch.analyses.len();
             finding.copies.push((batch.sitting, item.no));
             finding
                 .evidence
@@ -102,7 +105,10 @@ impl<'a> Batch<'a> {
         if is_essay || key.standing != ItemStatus::Counts {
             return None;
         }
-        Some((key, self.analysis.key_evidence(item.no)?))
+        let mut each = self.analyses.iter().filter_map(|one| one.key_evidence(item.no));
+        let mut sum = each.next()?;
+        each.for_each(|other| sum.add(&other, |answer| Some(answer.clone())));
+        Some((key, sum))
     }
 }
 
@@ -113,6 +119,7 @@ impl Finding {
             paper: paper.paper,
             question: question_words(item, &paper.languages),
             evidence: KeyEvidence::default(),
+            batches: 0,
             rival: None,
         }
     }
@@ -142,8 +149,8 @@ impl Finding {
         if why.is_empty() {
             return None;
         }
-        if self.copies.len() > 1 {
-            why.push(format!("This counts {} batches together.", self.copies.len()));
+        if self.batches > 1 {
+            why.push(format!("This counts {} batches together.", self.batches));
         }
         Some(KeyDoubt {
             has_majority_against: majority.is_some(),

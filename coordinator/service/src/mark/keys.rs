@@ -184,6 +184,7 @@ impl Handler for CorrectKey {
             warnings: corrected.warnings.into_iter().map(InputError::from).collect(),
             exam,
             is_in_test,
+            programme: caller.programme().map(str::to_owned),
             mediums,
         })
     }

@@ -131,8 +131,8 @@ impl Draft {
                 tests.filter(|exam| !left_out.contains(exam)).collect(),
             ));
         }
-        if caller.examiner().is_some() {
-            // She may have lost a district since she held a test there.
+        if caller.examiner().is_some() && state.programme(owner).is_none() {
+            // She may have lost a district since she held a test there. A programme's ruling reaches all its tests.
             let barred = |(exam, test): (ExamId, &state::examiners::Test)| {
                 (test.owner == owner && !state.runs_test(owner, exam)).then_some(exam)
             };
@@ -179,8 +179,14 @@ fn owner_of(state: &State, caller: &Caller, paper: PaperRef) -> Result<ExaminerI
 }
 
 /// Returns whose corrections a caller sees. Officers see those of the tests that one PC's sole officer created.
-fn reader(caller: &Caller) -> ExaminerId {
-    caller.examiner().unwrap_or(ExaminerId::OFFICER)
+pub(crate) fn reader(caller: &Caller, programme: Option<&str>) -> Result<ExaminerId, ServiceError> {
+    match caller.examiner() {
+        Some(owner) => Ok(owner),
+        None if programme.is_none() => Ok(ExaminerId::OFFICER),
+        None => Err(ServiceError::forbidden(
+            "only a programme's managers see its keys and corrections",
+        )),
+    }
 }
 
 fn progress(state: &State, owner: ExaminerId) -> CorrectionProgress {
@@ -196,6 +202,7 @@ fn progress(state: &State, owner: ExaminerId) -> CorrectionProgress {
 
 impl Handler for GetCorrectionProgress {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        Ok(service.centre.read(|state| progress(state, reader(&caller))))
+        let owner = reader(&caller, self.programme.as_deref())?;
+        Ok(service.centre.read(|state| progress(state, owner)))
     }
 }

@@ -11,6 +11,7 @@
 //! No fingerprint is stored, and everything blocks the thread. No reply may depend on [`History::complete`].
 
 mod carry;
+mod compared;
 pub(crate) mod crossing;
 mod decisions;
 pub(crate) mod disagreements;
@@ -40,7 +41,7 @@ use self::{
 };
 pub(crate) use self::{
     carry::{KeyedCopy, Translation, accept_the_same},
-    index::{Index, prints_by_item},
+    index::{Index, original, prints_by_item},
     known::was_sat_by,
     uses::{in_common, repeats, sharing},
     wordings::Wordings,

@@ -26,6 +26,7 @@ mod publications;
 mod recent;
 mod report;
 pub(crate) mod revision;
+mod round_questions;
 mod rules;
 mod scale;
 pub(crate) mod sheets;

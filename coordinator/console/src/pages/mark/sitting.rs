@@ -203,6 +203,12 @@ pub(crate) async fn decide(cx: Context) -> PageResult {
 /// Returns the reply after a key correction. An exam's result reflects the new key automatically, so the reply
 /// redirects there.
 pub(crate) async fn key_is_corrected(cx: &Context, exam: Option<String>) -> Reply {
+    if cx.programme().is_some() {
+        return Reply::done(
+            super::corrections::address(cx),
+            t("corrections.is_corrected_in_programme"),
+        );
+    }
     let all = cx
         .call_if_allowed(ListExams { recent: false })
         .await

@@ -1,7 +1,9 @@
-//! The report by topic and by group: for one exam as one of its tabs, and for several on a page of its own.
+//! The report by topic and by group: for one exam as one of its tabs, and on pages of their own for several exams
+//! and for a programme's rounds.
 
 use ops_api::{
     prepare::exams::ExamRow,
+    programmes::marks::ExportRoundMarks,
     publish::reports::{
         ANSWERS_MIN, ExamsReport, Figure, GetReport, Grouping, ListReportChoices, QUESTIONS_MIN,
         ReportChoices, ReportRow,
@@ -31,9 +33,36 @@ struct OfExam<'a> {
     outcome: Option<Result<ExamsReport, String>>,
 }
 
+#[derive(Template)]
+#[template(path = "publish/reports/rounds.html")]
+struct OfRounds<'a> {
+    cx: &'a Context,
+    programme: &'a str,
+    title: &'a str,
+    choices: &'a ReportChoices,
+    has_gain: bool,
+    outcome: Option<Result<ExamsReport, String>>,
+}
+
+impl OfRounds<'_> {
+    /// Until the form is sent, the report chooses its own rounds.
+    fn is_chosen(&self, round: &str) -> bool {
+        match &self.outcome {
+            Some(Ok(found)) => found.exams.iter().any(|one| one.name == round),
+            Some(Err(_)) | None => is_ticked(self.cx, "rounds", round),
+        }
+    }
+}
+
+fn given(text: String) -> Option<String> {
+    Some(text).filter(|text| !text.is_empty())
+}
+
 fn request(form: &Form) -> GetReport {
-    let given = |text: String| Some(text).filter(|text| !text.is_empty());
     GetReport {
+        programme: given(form.text("programme")),
+        rounds: given(form.all("rounds").join(",")),
+        trainer: given(form.text("trainer")),
         exams: given([form.all("exam"), form.all("test")].concat().join(",")),
         bank: given(form.text("bank")),
         districts: given(form.all("in").join(",")),
@@ -47,8 +76,8 @@ fn request(form: &Form) -> GetReport {
 }
 
 /// Returns a choice that cannot be reported as a message, so that the page keeps its form.
-async fn outcome(cx: &Context) -> Result<Result<ExamsReport, String>, ServiceError> {
-    match cx.call(request(&cx.form)).await {
+async fn outcome(cx: &Context, request: GetReport) -> Result<Result<ExamsReport, String>, ServiceError> {
+    match cx.call(request).await {
         Err(error) if matches!(error.kind, ErrorKind::BadRequest | ErrorKind::Conflict) => {
             Ok(Err(error.to_string()))
         }
@@ -58,11 +87,11 @@ async fn outcome(cx: &Context) -> Result<Result<ExamsReport, String>, ServiceErr
 
 pub(crate) async fn several(cx: Context) -> PageResult {
     let outcome = if cx.form.has("show") {
-        Some(outcome(&cx).await?)
+        Some(outcome(&cx, request(&cx.form)).await?)
     } else {
         None
     };
-    let choices = cx.call(ListReportChoices {}).await?;
+    let choices = cx.call(ListReportChoices { programme: None }).await?;
     Reply::page(
         t("report.report"),
         &Several {
@@ -75,11 +104,53 @@ pub(crate) async fn several(cx: Context) -> PageResult {
 
 pub(crate) async fn of_exam(cx: Context) -> PageResult {
     let (cx, exam) = (&cx, &exams::named(&cx).await?);
-    let outcome = Some(outcome(cx).await?);
+    let outcome = Some(outcome(cx, request(&cx.form)).await?);
     Reply::page(
         format!("{}: {}", t("report.report"), exam.title),
         &OfExam { cx, exam, outcome },
     )
+}
+
+/// Opens with the gain between the newest two rounds, if there are two.
+pub(crate) async fn of_rounds(cx: Context) -> PageResult {
+    let (cx, programme) = (&cx, &cx.form.text("programme"));
+    let choices = &cx
+        .call(ListReportChoices {
+            programme: Some(programme.clone()),
+        })
+        .await?;
+    let is_default = !cx.form.has("show") && !cx.form.has("rounds");
+    let has_gain = cx.form.has("gain") || (is_default && choices.exams.len() > 1);
+    let asked = GetReport {
+        gain: Some(has_gain),
+        ..request(&cx.form)
+    };
+    let outcome = Some(outcome(cx, asked).await?);
+    let title = choices.programmes.first().map_or("", |(_, title)| title);
+    Reply::page(
+        format!("{}: {title}", t("report.report")),
+        &OfRounds {
+            cx,
+            programme,
+            title,
+            choices,
+            has_gain,
+            outcome,
+        },
+    )
+}
+
+pub(crate) async fn marks_of_rounds(cx: Context) -> PageResult {
+    let (programme, asked) = (cx.form.text("programme"), request(&cx.form));
+    let name = format!("{programme}-marks.xlsx");
+    let request = ExportRoundMarks {
+        programme,
+        rounds: asked.rounds,
+        districts: asked.districts,
+        trainer: asked.trainer,
+        workbook: true,
+    };
+    Ok(Reply::File(name, cx.call(request).await?))
 }
 
 pub(crate) async fn file(cx: Context) -> PageResult {
@@ -87,12 +158,19 @@ pub(crate) async fn file(cx: Context) -> PageResult {
     blocking::run(move || Reply::workbook("report", export::report::workbook(&report, &zone()))).await?
 }
 
-/// Returns the address of the workbook for the report that the page shows.
-fn file_address(cx: &Context) -> String {
-    let fields = cx.form.with_prefix("");
+/// Returns the query that asks for the report that the page shows.
+fn query_of(cx: &Context, found: &ExamsReport) -> String {
+    let rounds = found.exams.iter().filter(|_| found.has_rounds);
+    let fields = cx
+        .form
+        .with_prefix("")
+        .filter(|(name, _)| !["rounds", "gain"].contains(name));
+    let fields = fields
+        .chain(rounds.map(|round| ("rounds", round.name.as_str())))
+        .chain(found.report.has_gain.then_some(("gain", "1")));
     let fields =
         fields.map(|(name, value)| format!("{}={}", name.percent_encoded(), value.percent_encoded()));
-    format!("/report/file?{}", fields.collect::<Vec<_>>().join("&"))
+    fields.collect::<Vec<_>>().join("&")
 }
 
 fn is_ticked(cx: &Context, field: &str, value: &str) -> bool {

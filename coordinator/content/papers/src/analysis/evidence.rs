@@ -88,6 +88,11 @@ impl KeyEvidence {
         self.answered
     }
 
+    /// Returns the number of those whose answer the key accepts.
+    pub fn right(&self) -> u32 {
+        self.right
+    }
+
     /// Returns the answers that the key rejects, each with its number of candidates, the most frequent first.
     pub fn wrong_answers(&self) -> Vec<(&Response, u32)> {
         let mut all: Vec<_> = self

@@ -28,7 +28,8 @@ use crate::{
 impl Handler for ListDisagreements {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         blocking::run(move || {
-            let mut all = disagreements::of_owner(&service, reader(&caller))?;
+            let owner = reader(&caller, self.programme.as_deref())?;
+            let mut all = disagreements::of_owner(&service, owner)?;
             // An examiner who has lost a district no longer reads her tests there.
             service.centre.read(|state| {
                 let is_hers = |copy: &QuestionCopy| {
@@ -73,9 +74,13 @@ fn key_in_use(service: &Service, copies: &[QuestionCopy]) -> Result<(String, Key
         let mut seen = BTreeSet::new();
         for copy in copies.iter().filter(|one| seen.insert(one.test.ok_or(one.paper))) {
             match copy.test {
-                Some(exam) => found
-                    .tests
-                    .extend(state.exam(exam).map(|one| one.settings.title.clone())),
+                Some(exam) => match super::reach::round_of(state, exam) {
+                    Some((_, title)) if found.tests.contains(&title) => {}
+                    Some((_, title)) => found.tests.push(title),
+                    None => found
+                        .tests
+                        .extend(state.exam(exam).map(|one| one.settings.title.clone())),
+                },
                 None => found
                     .banks
                     .extend(state.test_bank_of(copy.paper).map(|one| one.file.title.clone())),

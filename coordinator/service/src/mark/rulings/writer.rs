@@ -1,10 +1,7 @@
 //! The leader's task that carries out rulings. It queues the closed tests that have a ruled question, writes their keys,
 //! and shows their marks again. Every step is decided from the replicated state, so a new leader goes on with the queue.
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    time::Duration,
-};
+use std::{collections::BTreeMap, time::Duration};
 
 use daemon::{CancellationToken, Clock as _};
 use futures::{StreamExt as _, stream};
@@ -20,6 +17,8 @@ use crate::{
 /// How many tests are taken from the queue at a time, and how many of them are worked on at once.
 const ROUND: usize = 64;
 const AT_ONCE: usize = 8;
+/// The most tests in one command, which must fit into a Raft entry.
+const QUEUED_AT_ONCE: usize = 10_000;
 const TEST_WITHIN: Duration = Duration::from_mins(1);
 /// The longest pause without a change of the state. A new leader starts within it.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
@@ -76,9 +75,22 @@ async fn queue_tests(service: &Service, owner: ExaminerId, first: u32) -> Result
         let concerned = papers
             .into_iter()
             .filter(|(_, own)| own.iter().any(|paper| new.concern(&worker, *paper)));
-        Ok::<BTreeSet<_>, ServiceError>(concerned.map(|(exam, _)| exam).collect())
+        Ok::<Vec<_>, ServiceError>(concerned.map(|(exam, _)| exam).collect())
     });
-    propose(service, RulingCommand::Queue(owner, last, tests.await??)).await
+    let mut tests = tests.await??;
+    // Only the last command says that the search is over.
+    while let Some(kept) = tests.len().checked_sub(QUEUED_AT_ONCE) {
+        propose(
+            service,
+            RulingCommand::Queue(owner, first - 1, tests.drain(kept..).collect()),
+        )
+        .await?;
+    }
+    propose(
+        service,
+        RulingCommand::Queue(owner, last, tests.into_iter().collect()),
+    )
+    .await
 }
 
 async fn take_round(service: &Service, retries: &mut Retries) {

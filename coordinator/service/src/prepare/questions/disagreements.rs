@@ -3,7 +3,7 @@
 //! is then wrong, so a test with such a question shows no marks until its owner has chosen. Blocks the thread.
 
 use std::{
-    collections::{BTreeMap, HashMap},
+    collections::{BTreeMap, BTreeSet, HashMap},
     sync::Arc,
 };
 
@@ -15,6 +15,7 @@ use protocol::{
 use state::{State, examiners::ExaminerId, rulings::Reach};
 
 use super::{
+    compared,
     fingerprints::{self, share_any},
     index::KeyedPrints,
     rulings::{RuledQuestion, Rulings},
@@ -90,25 +91,26 @@ pub(crate) fn in_test(service: &Service, exam: ExamId) -> Result<Vec<ItemNo>, Se
     Ok(items)
 }
 
-/// Returns the papers of the owner's closed tests, and then those of the banks that she may read. A hidden test was only
-/// a trial, so it is left out unless it is `also`.
+/// Returns the compared papers of the owner's closed tests and those of the test `also`, and then the papers of the banks
+/// that she may read.
 fn open_papers(
     service: &Service,
     owner: ExaminerId,
     also: Option<ExamId>,
 ) -> Result<Vec<OpenPaper>, ServiceError> {
+    let compared = match also {
+        Some(exam) => compared::for_test(service, owner, exam),
+        None => compared::of_owner(service, owner),
+    };
     let listed = |state: &State| {
-        let tests = state.tests().filter(|(_, test)| test.owner == owner);
-        let mut papers: Vec<_> = tests
-            .filter(|(exam, _)| Some(*exam) == also || !state.is_hidden(*exam))
-            .flat_map(|(exam, _)| {
-                state
-                    .opened_papers(exam)
-                    .into_iter()
-                    .map(move |paper| (paper, Some(exam)))
-            })
-            .collect();
-        papers.sort_unstable();
+        let own = also.into_iter().flat_map(|exam| {
+            state
+                .opened_papers(exam)
+                .into_iter()
+                .map(move |paper| (paper, exam))
+        });
+        let all: BTreeSet<_> = compared.iter().copied().chain(own).collect();
+        let mut papers: Vec<_> = all.into_iter().map(|(paper, exam)| (paper, Some(exam))).collect();
         // Where two officers run the sole officer's tests, neither may read her banks.
         if owner != ExaminerId::OFFICER || state.approves_alone() {
             let banks = state.test_banks(Some(owner)).chain(state.test_banks(None));
@@ -126,7 +128,11 @@ fn open_papers(
         .read(listed)
         .into_iter()
         .map(|(paper, test, version)| {
-            let questions = keyed_prints(service, paper, version)?;
+            let cache = &service.caches.questions.keys;
+            let questions = cache.get((paper, version), || keyed_prints(service, paper, version))?;
+            // Earlier versions are not asked for again, and neither are the many copies that stand for no others.
+            let is_kept = test.is_none_or(|exam| compared.binary_search(&(paper, exam)).is_ok());
+            cache.forget((paper, KeyVersion(0))..(paper, KeyVersion(version.0 + u16::from(!is_kept))));
             Ok(OpenPaper {
                 paper,
                 test,
@@ -141,23 +147,19 @@ fn keyed_prints(
     paper: PaperRef,
     version: KeyVersion,
 ) -> Result<Arc<[KeyedPrints]>, ServiceError> {
-    let cache = &service.caches.questions.keys;
-    cache.get((paper, version), || {
-        cache.forget((paper, KeyVersion(0))..(paper, version));
-        let texts = publish::opened(service, paper)?;
-        let keys = answer_key::of_version(service, paper, version)?;
-        let each = texts.items.iter().filter_map(|item| {
-            let key = keys.items.get(&item.no)?;
-            Some(KeyedPrints {
-                item: item.no,
-                prints: fingerprints::of_question(&texts, item),
-                exact: fingerprints::of_exact_words(&texts, item),
-                answer: fingerprints::of_key(&texts, item, key),
-                status: key.standing,
-            })
-        });
-        Ok(each.collect())
-    })
+    let texts = publish::opened(service, paper)?;
+    let keys = answer_key::of_version(service, paper, version)?;
+    let each = texts.items.iter().filter_map(|item| {
+        let key = keys.items.get(&item.no)?;
+        Some(KeyedPrints {
+            item: item.no,
+            prints: fingerprints::of_question(&texts, item),
+            exact: fingerprints::of_exact_words(&texts, item),
+            answer: fingerprints::of_key(&texts, item, key),
+            status: key.standing,
+        })
+    });
+    Ok(each.collect())
 }
 
 /// Compares all copies of the questions that the `asked` papers have.

@@ -10,7 +10,11 @@ use std::{
 };
 
 use papers::answer_key::ItemStatus;
-use protocol::ids::{ItemNo, KeyVersion, PaperRef};
+use protocol::{
+    exam::ExamId,
+    ids::{ItemNo, KeyVersion, PaperRef},
+};
+use state::examiners::ExaminerId;
 
 use super::{
     decisions::Decision,
@@ -33,6 +37,8 @@ pub(crate) struct Index {
     /// Keyed by the ruling's number.
     pub(super) rulings: Memo<u32, [Arc<RuledQuestion>]>,
     pub(super) keys: Memo<(PaperRef, KeyVersion), [KeyedPrints]>,
+    /// The papers by which each programme's closed tests are compared, with the monotonic time of their listing.
+    pub(super) compared: Mutex<BTreeMap<ExaminerId, (u64, Arc<[(PaperRef, ExamId)]>)>>,
 }
 
 /// The fingerprints of one question of a paper, and of its right answers.
@@ -94,9 +100,18 @@ impl<K: Ord, V: ?Sized> Memo<K, V> {
     }
 }
 
+/// Returns the paper of which a round's test has a copy, and otherwise `paper`. Both have the same questions and tags.
+pub(crate) fn original(service: &Service, paper: PaperRef) -> PaperRef {
+    service
+        .centre
+        .read(|state| state.source_of_copy(paper))
+        .unwrap_or(paper)
+}
+
 /// Returns a paper's fingerprints in the order of its questions. A paper that cannot be decrypted has none, so that an
 /// old paper cannot block today's release.
 pub(super) fn of_paper(service: &Service, paper: PaperRef) -> Arc<[Print]> {
+    let paper = original(service, paper);
     let read = || {
         let texts = publish::opened(service, paper)?;
         let each = texts.items.iter().flat_map(|item| {

@@ -3,7 +3,7 @@
 
 use std::{
     collections::{BTreeMap, BTreeSet, HashMap},
-    sync::Arc,
+    sync::{Arc, Mutex, PoisonError},
 };
 
 use import::bank::Part;
@@ -38,6 +38,8 @@ pub(crate) struct Rulings {
     /// For each fingerprint, its indices in `questions`.
     by_print: HashMap<u64, Vec<usize>>,
     wordings: Wordings,
+    /// What [`Self::concern`] has found, because a round has a thousand copies of a paper.
+    concerned: Mutex<HashMap<PaperRef, bool>>,
 }
 
 /// A paper's key with all rulings.
@@ -69,6 +71,7 @@ impl Rulings {
             questions,
             by_print,
             wordings,
+            concerned: Mutex::default(),
         }
     }
 
@@ -132,7 +135,13 @@ impl Rulings {
     /// Whether a paper has one of the questions. That does not depend on its key.
     pub(crate) fn concern(&self, service: &Service, paper: PaperRef) -> bool {
         let is_ruled = |one: &index::Print| !self.indices(&[one.hash]).is_empty();
-        !self.questions.is_empty() && index::of_paper(service, paper).iter().any(is_ruled)
+        !self.questions.is_empty() && {
+            let paper = index::original(service, paper);
+            let mut known = self.concerned.lock().unwrap_or_else(PoisonError::into_inner);
+            *known
+                .entry(paper)
+                .or_insert_with(|| index::of_paper(service, paper).iter().any(is_ruled))
+        }
     }
 
     /// Applies the rulings that reach the test `exam` to the stored key of one of its papers.

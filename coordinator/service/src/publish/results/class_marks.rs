@@ -79,6 +79,7 @@ impl Handler for GetShownMarks {
                     .collect(),
                 doubtful_keys: trials::findings(service, exam)?
                     .iter()
+                    .filter(|_| caller.trainer().is_none())
                     .filter_map(Finding::doubtful_key)
                     .collect(),
             })
@@ -270,13 +271,30 @@ fn repeated_in(
                     .any(|terms| terms.takes_place() && now < terms.ends())
         };
         state
-            .sittings()
+            .active_sittings()
             .filter(is_coming)
-            .map(|one| (one.paper, query::full_title(state, one)))
+            .map(|one| {
+                // A round is named once, and not by its thousand tests.
+                let test = one
+                    .exam()
+                    .and_then(|exam| Some((owner(exam), state.round_test(exam)?)));
+                let round = test.and_then(|(programme, test)| state.round(programme, test.round));
+                let title = round.map_or_else(|| query::full_title(state, one), |round| round.title.clone());
+                (
+                    state.source_of_copy(one.paper).unwrap_or(one.paper),
+                    round.is_some(),
+                    title,
+                )
+            })
             .collect()
     });
-    let others: Vec<_> = coming.iter().map(|(paper, _)| *paper).collect();
+    let mut seen = HashSet::new();
+    coming.retain(|(paper, is_round, title)| !is_round || seen.insert((*paper, title.clone())));
+    let others: Vec<_> = coming.iter().map(|(paper, ..)| *paper).collect();
     let sharing = questions::sharing(service, &own, &others);
-    coming.retain(|(paper, _)| sharing.contains(paper));
-    Ok(coming.into_iter().map(|(_, title)| title).collect())
+    let mut named = HashSet::new();
+    coming.retain(|(paper, is_round, title)| {
+        sharing.contains(paper) && (!is_round || named.insert(title.clone()))
+    });
+    Ok(coming.into_iter().map(|(.., title)| title).collect())
 }

@@ -1,28 +1,42 @@
 //! Gathers a report's inputs from the chosen exams. `results::report` has the rules.
 
 mod choice;
+mod rounds;
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap, hash_map::Entry};
 
 use ops_api::publish::reports::{ExamsReport, GetReport, Group, ListReportChoices, Listing, Matching};
-use papers::plural::counted;
-use protocol::{ids::SittingId, time::Instant};
+use papers::{ItemKey, plural::counted};
+use protocol::{
+    ids::{ItemNo, PaperRef, SittingId},
+    time::Instant,
+};
 use results::report::{
-    Builder, Member,
+    Builder, Member, PaperFacts, RoundEntry,
     topics::{Kinds, TOPICS_MAX},
 };
 use state::class_lists::ListRow;
 
 use self::choice::{Choice, Chosen};
-use super::{differing_keys::AcrossExams, inputs, sheets::Sheets, topics, view::View};
+use super::{differing_keys::AcrossExams, topics, view::View};
 use crate::{
     Caller, Handler, Service, ServiceError, blocking, lookup,
-    prepare::{papers::publish, questions::Identities},
+    prepare::{
+        papers::publish,
+        questions::{self, Identities},
+    },
+    programmes::selection::listed,
 };
 
 impl Handler for ListReportChoices {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        Ok(service.centre.read(|state| choice::offered(state, &caller)))
+        blocking::run(move || {
+            service.centre.read(|state| match &self.programme {
+                Some(name) => rounds::offered(state, &caller, name),
+                None => Ok(choice::offered(state, &caller)),
+            })
+        })
+        .await?
     }
 }
 
@@ -35,8 +49,12 @@ impl Handler for GetReport {
 fn report(service: &Service, caller: &Caller, asked: &GetReport) -> Result<ExamsReport, ServiceError> {
     let choice = Choice::new(service, caller, asked)?;
     let mut kinds = Kinds::default();
-    for paper in choice.exams.iter().flat_map(|exam| &exam.papers) {
-        for tags in topics::tags_of(service, *paper)?.values() {
+    let sat = choice.exams.iter().flat_map(|exam| &exam.papers);
+    for paper in sat
+        .map(|paper| questions::original(service, *paper))
+        .collect::<BTreeSet<_>>()
+    {
+        for tags in topics::tags_of(service, paper)?.values() {
             kinds.add(tags);
         }
     }
@@ -47,15 +65,20 @@ fn report(service: &Service, caller: &Caller, asked: &GetReport) -> Result<Exams
     };
     let topics = asked.topics.as_deref().map(exams::fold);
     let mut builder = Builder::new(kind(&kinds, topics.as_deref())?, matching);
-    let mut identities = Identities::default();
-    let mut keys = (asked.gain == Some(true)).then(AcrossExams::default);
-    for exam in &choice.exams {
-        add(
-            service,
-            (&mut builder, &mut identities, keys.as_mut()),
-            &choice,
-            exam,
-        )?;
+    let mut papers = Papers {
+        keys: (asked.gain == Some(true)).then(AcrossExams::default),
+        ..Papers::default()
+    };
+    // Only one of the board's exams is in memory at a time.
+    for some in choice.exams.chunk_by(|one, next| one.is_test && next.is_test) {
+        for (exam, view) in some
+            .iter()
+            .zip(blocking::map_in_parallel(some, |exam| view(service, exam)))
+        {
+            let view = view?;
+            let facts = papers.of_exam(service, &view)?;
+            add(service, &mut builder, (&view, &facts), (&choice, exam))?;
+        }
     }
     let grouping = asked.groups.as_deref().filter(|name| !name.is_empty());
     let report = if asked.gain == Some(true) {
@@ -65,7 +88,28 @@ fn report(service: &Service, caller: &Caller, asked: &GetReport) -> Result<Exams
     };
     let report = report.map_err(|why| ServiceError::bad_request(why.0))?;
     let mut notes = report.notes();
-    let differing = keys.map_or(0, |keys| keys.differing.len());
+    notes.extend(notes_on(
+        &choice,
+        papers.keys.map_or(0, |keys| keys.differing.len()),
+    ));
+    let has_rounds = asked.programme.is_some() && listed(asked.exams.as_deref()).next().is_none();
+    Ok(ExamsReport {
+        exams: if has_rounds {
+            choice.rounds
+        } else {
+            choice.exams.into_iter().map(|exam| exam.row).collect()
+        },
+        has_rounds,
+        kinds: kinds.usable().into_iter().map(str::to_owned).collect(),
+        notes,
+        report,
+    })
+}
+
+/// `differing` is the number of questions whose keys differ between the exams.
+fn notes_on(choice: &Choice, differing: usize) -> Vec<String> {
+    let best = "Where somebody sat both a round and its repeat, their best attempt counts.";
+    let mut notes = Vec::from_iter(choice.has_repeats.then(|| best.to_owned()));
     notes.extend((differing > 0).then(|| {
         format!(
             "The tests do not have the same key for {}, so a gain may come from a correction that left a test out.",
@@ -73,6 +117,11 @@ fn report(service: &Service, caller: &Caller, asked: &GetReport) -> Result<Exams
         )
     }));
     let left_out = [
+        (
+            choice.open_tests,
+            "test that is not closed",
+            "tests that are not closed",
+        ),
         (
             choice.open_sittings,
             "sitting that is not closed",
@@ -92,12 +141,7 @@ fn report(service: &Service, caller: &Caller, asked: &GetReport) -> Result<Exams
     for (count, one, many) in left_out.into_iter().filter(|(count, ..)| *count > 0) {
         notes.push(format!("Left out: {}.", counted(count, one, many)));
     }
-    Ok(ExamsReport {
-        exams: choice.exams.into_iter().map(|exam| exam.row).collect(),
-        kinds: kinds.usable().into_iter().map(str::to_owned).collect(),
-        notes,
-        report,
-    })
+    notes
 }
 
 /// Returns the kind of tag that was asked for, or else the preferred one. It is empty if the questions have no tags.
@@ -119,32 +163,66 @@ fn kind<'a>(kinds: &Kinds, asked: Option<&'a str>) -> Result<&'a str, ServiceErr
     Err(ServiceError::bad_request(format!("{why}; {remedy}")))
 }
 
+/// Computes an exam's present result. It runs on several threads at once.
+fn view(service: &Service, exam: &Chosen) -> Result<View, ServiceError> {
+    if exam.is_test {
+        View::present_uncached(service, exam.id)
+    } else {
+        View::listed(service, exam.id, None)
+    }
+}
+
+/// What is known about the exams' papers. The copies of a round's paper are read only once.
+#[derive(Default)]
+struct Papers {
+    identities: Identities,
+    /// The facts of each paper that is no copy, and the last key of it that was compared.
+    known: HashMap<PaperRef, (PaperFacts, Option<BTreeMap<ItemNo, ItemKey>>)>,
+    /// Only a gain compares the keys.
+    keys: Option<AcrossExams>,
+}
+
+impl Papers {
+    /// Returns the facts of each paper on which somebody has marks, by its version.
+    fn of_exam(
+        &mut self,
+        service: &Service,
+        view: &View,
+    ) -> Result<BTreeMap<String, PaperFacts>, ServiceError> {
+        let mut all = BTreeMap::new();
+        for group in &view.results.papers {
+            let paper = lookup::paper_ref(&group.paper)?;
+            let (facts, compared) = match self.known.entry(questions::original(service, paper)) {
+                Entry::Occupied(known) => known.into_mut(),
+                Entry::Vacant(free) => {
+                    let facts = PaperFacts {
+                        tags: topics::tags_of(service, paper)?,
+                        fingerprints: self.identities.of_paper(service, paper),
+                    };
+                    free.insert((facts, None))
+                }
+            };
+            let key = view.inputs.key(&group.paper).map(|set| &set.common.items);
+            if let Some(keys) = self.keys.as_mut().filter(|_| compared.as_ref() != key) {
+                keys.add(
+                    &publish::opened(service, paper)?,
+                    &facts.fingerprints,
+                    &view.inputs,
+                );
+                *compared = key.cloned();
+            }
+            all.insert(group.paper.clone(), facts.clone());
+        }
+        Ok(all)
+    }
+}
+
 fn add(
     service: &Service,
-    (builder, identities, mut keys): (&mut Builder, &mut Identities, Option<&mut AcrossExams>),
-    choice: &Choice,
-    exam: &Chosen,
+    builder: &mut Builder,
+    (view, papers): (&View, &BTreeMap<String, PaperFacts>),
+    (choice, exam): (&Choice, &Chosen),
 ) -> Result<(), ServiceError> {
-    // Many small tests would push a large exam's sheets out of the cache.
-    let sheets = if exam.is_test {
-        Sheets::load_uncached(service, exam.id)?
-    } else {
-        Sheets::load(service, exam.id, None)?
-    };
-    let inputs = inputs::current(service, &sheets, None)?;
-    let view = View::new(sheets, inputs)?.without_held_marks(service)?;
-    let mut papers = topics::papers_of(service, &view)?;
-    for (name, facts) in &mut papers {
-        let paper = lookup::paper_ref(name)?;
-        facts.fingerprints = identities.of_paper(service, paper);
-        if let Some(keys) = &mut keys {
-            keys.add(
-                &publish::opened(service, paper)?,
-                &facts.fingerprints,
-                &view.inputs,
-            );
-        }
-    }
     let (entries, manifest) = (view.sheets.table.entries(), view.sheets.manifest());
     let lists: HashMap<_, _> = service.centre.read(|state| {
         let listed = entries.iter().take_while(|_| exam.is_test);
@@ -153,7 +231,7 @@ fn add(
             .collect()
     });
     let (batches, unlisted, unknown) = (
-        batches(&service.zone(), &view, exam, choice),
+        batches(&service.zone(), view, exam, choice),
         ListRow::default(),
         Group::default(),
     );
@@ -166,6 +244,11 @@ fn add(
         .enumerate()
         .filter_map(|(place, (entry, row))| {
             let district = Some(row.location(entry).district).filter(|id| choice.has_district(*id))?;
+            let round = exam.round.as_ref();
+            // Somebody who was moved to another test of the round counts there.
+            if round.is_some_and(|round| entry.removed || !round.counts(entry.candidate)) {
+                return None;
+            }
             let (person, list) = (
                 &view.sheets.names[place],
                 lists.get(&entry.candidate).unwrap_or(&unlisted),
@@ -183,17 +266,22 @@ fn add(
                     name: &person.name,
                     roll: person.roll(),
                 },
-                batch: (sitting, batches.get(&sitting).unwrap_or(&unknown)),
+                batch: (
+                    sitting,
+                    round
+                        .map(|round| &round.batch)
+                        .or(batches.get(&sitting))
+                        .unwrap_or(&unknown),
+                ),
                 columns: &list.columns,
-                round: None,
+                round: round.map(|round| RoundEntry {
+                    number: round.index,
+                    trainer: &round.trainer,
+                }),
             };
             Some((place, member))
         });
-    let added = builder.add(
-        (&view.sheets.table, &view.inputs, &view.results),
-        &papers,
-        members,
-    );
+    let added = builder.add((&view.sheets.table, &view.inputs, &view.results), papers, members);
     added.map_err(|why| ServiceError::bad_request(why.0))
 }
 

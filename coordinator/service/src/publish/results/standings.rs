@@ -85,7 +85,7 @@ pub(crate) fn in_test(
 }
 
 /// Returns the people of a test who were not taken out of it.
-fn listed(state: &State, exam: ExamId) -> BTreeSet<CandidateId> {
+pub(super) fn listed(state: &State, exam: ExamId) -> BTreeSet<CandidateId> {
     let all = state.registered_after(exam, CandidateId(0));
     all.filter(|id| {
         state

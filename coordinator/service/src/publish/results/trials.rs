@@ -73,7 +73,7 @@ pub(crate) fn findings(service: &Service, exam: ExamId) -> Result<Arc<Vec<Findin
             sitting: *sitting,
             paper: &opened[name],
             key,
-            analysis: sums,
+            analyses: std::slice::from_ref(sums),
         });
         Ok(doubts::find(&batches.collect::<Vec<_>>()))
     })

@@ -15,9 +15,11 @@ use protocol::{
 };
 use state::{State, exam::Exam};
 
+use super::rounds::{self, InRound};
 use crate::{
-    Caller, Service, ServiceError,
+    Caller, Service, ServiceError, lookup,
     prepare::{questions, test_banks},
+    programmes::selection::{self, listed},
     query,
 };
 
@@ -26,6 +28,10 @@ use crate::{
 pub(super) struct Choice {
     /// The oldest comes first.
     pub(super) exams: Vec<Chosen>,
+    /// A programme's chosen rounds, to which the exams then belong.
+    pub(super) rounds: Vec<ReportedExam>,
+    pub(super) has_repeats: bool,
+    pub(super) open_tests: usize,
     /// Empty for all districts.
     districts: BTreeSet<DistrictId>,
     pub(super) open_sittings: usize,
@@ -37,6 +43,7 @@ pub(super) struct Chosen {
     pub(super) id: ExamId,
     pub(super) row: ReportedExam,
     pub(super) is_test: bool,
+    pub(super) round: Option<InRound>,
     /// The papers that were sat in its closed sittings.
     pub(super) papers: BTreeSet<PaperRef>,
     is_hidden: bool,
@@ -46,7 +53,7 @@ pub(super) struct Chosen {
 
 fn may_report(state: &State, caller: &Caller, exam: ExamId) -> bool {
     match caller.examiner() {
-        Some(examiner) => state.runs_test(examiner, exam),
+        Some(_) => lookup::reaches(state, caller, exam),
         None if caller.has(Permission::Records) => true,
         None => state
             .test(exam)
@@ -70,36 +77,52 @@ fn row(state: &State, exam: &Exam) -> ReportedExam {
     }
 }
 
-fn districts<'a>(
-    state: &'a State,
-    caller: &Caller,
-) -> impl Iterator<Item = (DistrictId, &'a state::DistrictRow)> + use<'a> {
-    let scope = caller.scope(Permission::Candidates);
-    state.districts().filter(move |(id, _)| scope.sees(*id))
+/// Whether a report without names covers an exam. A programme's tests are chosen by their rounds.
+fn is_offered(state: &State, caller: &Caller, exam: ExamId) -> bool {
+    state.round_test(exam).is_none() && may_report(state, caller, exam) && is_closed(state, exam)
 }
 
 pub(super) fn offered(state: &State, caller: &Caller) -> ReportChoices {
-    let own = state.exams_where(|id| may_report(state, caller, id) && !state.is_hidden(id));
-    let closed = own.into_iter().filter(|exam| is_closed(state, exam.id()));
-    let banks: BTreeSet<_> = test_banks::readable(state, caller)
-        .into_iter()
+    let closed = state.exams_where(|id| is_offered(state, caller, id) && !state.is_hidden(id));
+    let banks = test_banks::readable(state, caller).into_iter();
+    let banks: BTreeSet<_> = banks
+        .filter(|_| caller.trainer().is_none())
         .map(|(title, _)| title)
         .collect();
+    let scope = caller.scope(Permission::Candidates);
+    let districts = || state.districts().filter(|(id, _)| scope.sees(*id));
+    let programmes = state.programmes().filter(|(id, _)| {
+        let account = state.examiner(*id).filter(|_| caller.examiner().is_none());
+        account.is_some_and(|one| districts().any(|(district, _)| one.profile.examines_in(district)))
+    });
     ReportChoices {
         exams: closed
+            .into_iter()
             .take(OFFERED_EXAMS_MAX)
             .map(|exam| row(state, exam))
             .collect(),
-        banks: banks.into_iter().collect(),
-        districts: districts(state, caller)
-            .map(|(_, row)| row.name.clone())
+        programmes: programmes
+            .map(|(id, one)| (state.examiner_name(id).to_owned(), one.title.clone()))
             .collect(),
+        trainers: Vec::new(),
+        banks: banks.into_iter().collect(),
+        districts: districts().map(|(_, row)| row.name.clone()).collect(),
     }
 }
 
 impl Choice {
     /// Blocks the thread, because it opens the papers to compare them with a bank.
     pub(super) fn new(service: &Service, caller: &Caller, asked: &GetReport) -> Result<Self, ServiceError> {
+        let is_named = listed(asked.exams.as_deref()).next().is_some();
+        match asked.programme.as_deref().filter(|_| !is_named) {
+            Some(programme) => return rounds::choose(service, caller, programme, asked),
+            None if asked.rounds.is_some() || asked.trainer.is_some() => {
+                return Err(ServiceError::bad_request(
+                    "rounds and trainers belong to a programme; name the programme, and no tests",
+                ));
+            }
+            None => {}
+        }
         let days = parse_day(asked.first_day.as_deref())?.unwrap_or(Day(i64::MIN))
             ..=parse_day(asked.last_day.as_deref())?.unwrap_or(Day(i64::MAX));
         if days.is_empty() {
@@ -108,8 +131,7 @@ impl Choice {
             ));
         }
         let (mut exams, districts) = service.centre.read(|state| {
-            let districts = listed(asked.districts.as_deref()).map(|name| district(state, caller, name));
-            let districts = districts.collect::<Result<BTreeSet<_>, _>>()?;
+            let districts = selection::districts(state, caller, asked.districts.as_deref())?;
             let mut all = exams(state, caller, asked)?;
             all.retain(|exam| {
                 districts.is_empty()
@@ -126,7 +148,6 @@ impl Choice {
             let bank = bank(service, caller, title)?;
             exams.retain(|exam| exam.is_from(service, &bank));
         }
-        let is_named = listed(asked.exams.as_deref()).next().is_some();
         let hidden = exams.extract_if(.., |exam| exam.is_hidden && !is_named).count();
         if exams.len() > REPORTED_EXAMS_MAX {
             return Err(ServiceError::bad_request(format!(
@@ -142,7 +163,12 @@ impl Choice {
             open_sittings,
             sealed,
             hidden,
+            ..Self::default()
         })
+    }
+
+    pub(super) fn leave_out_sealed(&mut self) {
+        self.sealed = self.exams.extract_if(.., |exam| exam.is_sealed).count();
     }
 
     pub(super) fn has_district(&self, id: DistrictId) -> bool {
@@ -151,7 +177,7 @@ impl Choice {
 }
 
 impl Chosen {
-    fn new(state: &State, exam: &Exam) -> Self {
+    pub(super) fn new(state: &State, exam: &Exam) -> Self {
         let id = exam.id();
         // A paper on the sheets has had its key opened. Answers that came only after the closing may not be on them.
         let sat = state.sittings_of(exam).filter(|one| {
@@ -162,6 +188,7 @@ impl Chosen {
             id,
             row: row(state, exam),
             is_test: state.slips_since(id).is_some(),
+            round: None,
             is_hidden: state.is_hidden(id),
             is_sealed: papers.iter().any(|paper| state.sealed_by_exam(*paper).is_some()),
             open_sittings: state
@@ -186,14 +213,6 @@ impl Chosen {
     }
 }
 
-fn listed(names: Option<&str>) -> impl Iterator<Item = &str> {
-    names
-        .unwrap_or_default()
-        .split(',')
-        .map(str::trim)
-        .filter(|name| !name.is_empty())
-}
-
 /// Returns the named exams, or else all closed tests, in the order of their creation.
 fn exams<'a>(state: &'a State, caller: &Caller, asked: &GetReport) -> Result<Vec<&'a Exam>, ServiceError> {
     let mut named = HashSet::new();
@@ -214,23 +233,10 @@ fn exams<'a>(state: &'a State, caller: &Caller, asked: &GetReport) -> Result<Vec
     }
     let mut all = state.exams_where(|id| {
         named.contains(&id)
-            || (named.is_empty()
-                && may_report(state, caller, id)
-                && state.slips_since(id).is_some()
-                && is_closed(state, id))
+            || (named.is_empty() && is_offered(state, caller, id) && state.slips_since(id).is_some())
     });
     all.reverse();
     Ok(all)
-}
-
-fn district(state: &State, caller: &Caller, name: &str) -> Result<DistrictId, ServiceError> {
-    let found = districts(state, caller).find(|(_, row)| fold(&row.name) == fold(name));
-    found.map(|(id, _)| id).ok_or_else(|| {
-        ServiceError::not_found(format!(
-            "there is no district {} among yours; check its spelling",
-            name.escape_debug()
-        ))
-    })
 }
 
 /// Returns the fingerprints of all banks that have this title, or this paper.
@@ -240,7 +246,7 @@ fn bank(service: &Service, caller: &Caller, title: &str) -> Result<HashSet<u64>,
     banks.retain(|(own, papers)| {
         fold(own) == fold(title) || paper.is_some_and(|paper| papers.contains(&paper))
     });
-    if banks.is_empty() {
+    if banks.is_empty() || caller.trainer().is_some() {
         return Err(ServiceError::not_found(format!(
             "there is no bank {}; give its title",
             title.escape_debug()

@@ -3,6 +3,7 @@
 
 mod bare;
 mod further;
+pub mod members;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -41,13 +42,13 @@ const ROLLS: [&str; 4] = ["roll", "application", "number", "seat"];
 const ID_WORDS: [&str; 6] = ["prn", "usn", "urn", "uid", "htno", "gr"];
 
 /// A column mapping for headers that are clear in a class list, but too vague for a list of applicants.
-const CLASS_HEADERS: &str = "names=name\nstudent=name\nstudents=name\ncandidate=name\ncandidates=name\ntrainee=name\ntrainees=name\nparticipant=name\nparticipants=name\npupil=name\nlearner=name\nvorname=first_name\nnachname=last_name\nnombre=first_name\napellido=last_name\napellidos=last_name\nprénom=first_name\nnom=last_name\nnome=name\nprn=application\nid=number";
+const CLASS_HEADERS: &str = "names=name\nstudent=name\nstudents=name\ncandidate=name\ncandidates=name\ntrainee=name\ntrainees=name\nparticipant=name\nparticipants=name\npupil=name\nlearner=name\nvorname=first_name\nnachname=last_name\nnombre=first_name\napellido=last_name\napellidos=last_name\nprénom=first_name\nnom=last_name\nnome=name\ntrainee name=name\nname of trainee=name\nname of the trainee=name\nप्रशिक्षणार्थ्याचे नाव=name\nप्रशिक्षणार्थीचे नाव=name\ntrainee id=number\nprn=application\nid=number";
 
 /// Words in the headers of columns that divide a class into batches.
 const BATCH_WORDS: [&str; 8] = ["batch", "division", "div", "section", "तुकडी", "बॅच", "बैच", "गट"];
 
 /// The maximum number of rows that are read. The caller enforces a lower limit, with its own advice.
-const ROWS_MAX: usize = 10_000;
+pub const ROWS_MAX: usize = 10_000;
 
 /// One person's cells, each with the name that its column has in a list of applicants.
 pub type Cells = Vec<(&'static str, String)>;
@@ -72,12 +73,27 @@ pub struct Names {
 /// Reads a text file, or every sheet of a workbook that has a column of names. Also returns the names of the other
 /// non-empty sheets.
 pub fn read(bytes: &[u8], mapping: &ColumnMapping) -> Result<(Vec<Names>, Vec<String>), ImportErrors> {
-    let all = ColumnMapping::from_iter([CLASS_HEADERS.parse().unwrap_or_default(), mapping.clone()]);
+    let all = ColumnMapping::from_iter([class_mapping(), mapping.clone()]);
     let by_words = all.without_positions();
     let (tables, others) = table::read_sheets(bytes, ROWS_MAX, &|row| layout(row, &by_words).is_some())?;
     let sheets = tables.into_iter().map(|table| read_sheet(table, &all));
     let sheets: Vec<_> = sheets.collect::<Result<_, _>>()?;
     Ok((sheets.into_iter().flatten().collect(), others))
+}
+
+fn class_mapping() -> ColumnMapping {
+    CLASS_HEADERS.parse().unwrap_or_default()
+}
+
+/// Whether a file was refused because it has more than `rows_max` rows.
+pub fn is_too_long(errors: &ImportErrors, rows_max: usize) -> bool {
+    let problem = Problem::TooManyRows(rows_max - 1).to_string();
+    errors.errors.iter().any(|error| error.problem == problem)
+}
+
+/// Whether a column with this header names each person's district.
+pub fn is_district(header: &str) -> bool {
+    KIND.read_as(header).as_deref() == Some("district")
 }
 
 fn is_name(column: &str) -> bool {

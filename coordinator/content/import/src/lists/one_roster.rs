@@ -4,6 +4,8 @@
 //! The applicants are the enabled users with the role `teacher`, given by `role` in `users.csv` (1.1) or by `roles.csv`
 //! (1.2). Headers are case-insensitive. The column `password` is never read.
 
+pub(super) mod members;
+
 use std::{collections::HashMap, iter};
 
 use qti::archive::Archive;
@@ -96,7 +98,7 @@ pub(super) fn applicants(archive: &Archive, centre: Centre<'_>) -> Result<Table,
     let orgs = Orgs::of(&Sheet::of(archive, ORGS)?, centre.districts);
     // Version 1.2 has a file for roles, and 1.1 has a column.
     let teachers = match held(archive, ROLES) {
-        Some(_) => Some(teachers(&Sheet::of(archive, ROLES)?, centre.today)),
+        Some(_) => Some(holders(&Sheet::of(archive, ROLES)?, TEACHER, centre.today)),
         None => None,
     };
     let is_applicant = |row: &&Row| {
@@ -135,31 +137,35 @@ pub(super) fn applicants(archive: &Archive, centre: Centre<'_>) -> Result<Table,
     Ok(users.table)
 }
 
-/// Maps each teacher's id to the organisation of that role, preferring the primary role. Roles that ended before
-/// `today` are ignored.
-fn teachers(roles: &Sheet, today: &str) -> HashMap<String, String> {
-    let mut teachers = HashMap::new();
+/// Maps the id of each user with `role` to the organisation of that role, preferring the primary role. Roles that ended
+/// before `today` are ignored.
+fn holders(roles: &Sheet, role: &str, today: &str) -> HashMap<String, String> {
+    let mut holders = HashMap::new();
     for row in roles.rows() {
-        // ISO dates can be compared as strings.
-        let end = roles.cell(row, "enddate");
-        let has_ended = !end.is_empty() && end < today;
-        if !roles.cell(row, "role").eq_ignore_ascii_case(TEACHER) || is_deleted(roles, row) || has_ended {
+        if !roles.cell(row, "role").eq_ignore_ascii_case(role) || has_ended(roles, row, today) {
             continue;
         }
         let user = roles.cell(row, "usersourcedid").to_owned();
         let org = roles.cell(row, "orgsourcedid").to_owned();
         if roles.cell(row, "roletype").eq_ignore_ascii_case("primary") {
-            teachers.insert(user, org);
+            holders.insert(user, org);
         } else {
-            teachers.entry(user).or_insert(org);
+            holders.entry(user).or_insert(org);
         }
     }
-    teachers
+    holders
 }
 
-/// Returns a user's organisation: that of the teacher role, or else the primary one, or else the first listed.
-fn org_of(users: &Sheet, row: &Row, teachers: Option<&HashMap<String, String>>) -> String {
-    let by_role = teachers.and_then(|teachers| teachers.get(users.cell(row, "sourcedid")));
+/// Whether a role or an enrolment was deleted, or ended before `today`.
+fn has_ended(sheet: &Sheet, row: &Row, today: &str) -> bool {
+    // ISO dates can be compared as strings.
+    let end = sheet.cell(row, "enddate");
+    is_deleted(sheet, row) || (!end.is_empty() && end < today)
+}
+
+/// Returns a user's organisation: that of their role, or else the primary one, or else the first listed.
+fn org_of(users: &Sheet, row: &Row, holders: Option<&HashMap<String, String>>) -> String {
+    let by_role = holders.and_then(|holders| holders.get(users.cell(row, "sourcedid")));
     if let Some(org) = by_role.filter(|org| !org.is_empty()) {
         return org.clone();
     }
@@ -186,6 +192,10 @@ impl Sheet {
     fn of(archive: &Archive, name: &'static str) -> Result<Self, ImportErrors> {
         let bytes =
             held(archive, name).ok_or_else(|| ImportErrors::only(1, &Problem::OneRosterFile(name)))?;
+        Self::read(bytes, name)
+    }
+
+    fn read(bytes: &[u8], name: &str) -> Result<Self, ImportErrors> {
         let is_header = |row: &Row| {
             row.cells
                 .iter()

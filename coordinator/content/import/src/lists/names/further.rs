@@ -51,10 +51,7 @@ impl Columns {
         let all = || header.cells.iter().cloned().enumerate();
         let id = all().find(|(place, cell)| !of_names.contains(place) && is_id(cell));
         let others = all().filter(|(place, cell)| {
-            is_skipped(*place)
-                && id.as_ref().is_none_or(|(own, _)| own != place)
-                && cell.contains(char::is_alphabetic)
-                && !SERIALS.contains(&without_fillers(cell).as_str())
+            is_skipped(*place) && id.as_ref().is_none_or(|(own, _)| own != place) && is_worth_keeping(cell)
         });
         let others = others.collect();
         Self { id, others }
@@ -69,13 +66,18 @@ impl Columns {
     }
 }
 
+/// Whether a column has a header with a letter, and does more than count the lines.
+pub(super) fn is_worth_keeping(header: &str) -> bool {
+    header.contains(char::is_alphabetic) && !SERIALS.contains(&without_fillers(header).as_str())
+}
+
 fn without_fillers(header: &str) -> String {
     let mut own = words(header);
     own.retain(|word| !FILLERS.contains(&word.as_str()));
     own.concat()
 }
 
-fn is_id(header: &str) -> bool {
+pub(super) fn is_id(header: &str) -> bool {
     let (all, own) = (words(header).concat(), without_fillers(header));
     let is_plain_id = own.is_empty() && (all.contains("id") || all.contains("आयडी"));
     is_plain_id || IDS.contains(&own.as_str()) || (HOLDERS.contains(&own.as_str()) && own != all)

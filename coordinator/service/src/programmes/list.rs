@@ -1,0 +1,120 @@
+//! Imports a programme's list. Each request reads the file and compares it with the list again, so a confirmation needs
+//! nothing from its preview but the hash of the difference.
+
+mod difference;
+mod export;
+mod file;
+mod warnings;
+
+use ops_api::programmes::list::{ImportList, ListChanges};
+use protocol::{codec, hash::Hash, ids::CandidateId, limits::ENTRY_BYTES_MAX};
+use state::{
+    Command, State, SubjectCommand,
+    examiners::ExaminerId,
+    programme_lists::{ListCommand, ListImport, StagedMember},
+};
+
+use self::{difference::Difference, file::ListFile};
+use crate::{Caller, Handler, Service, ServiceError, blocking, lookup};
+
+/// A difference, ready to be proposed.
+struct Plan {
+    reply: ListChanges,
+    import: ListImport,
+    chunks: Vec<Vec<StagedMember>>,
+}
+
+impl Handler for ImportList {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let programme = lookup::programme(&service, &self.programme)?;
+        let (worker, bytes) = (service.clone(), self.body.0);
+        let Plan {
+            mut reply,
+            import,
+            chunks,
+        } = blocking::run(move || Plan::new(&worker, programme, &bytes)).await??;
+        // This also answers a request that is repeated after its reply was lost.
+        reply.is_imported = chunks.is_empty();
+        if reply.is_imported || !self.confirmed {
+            return Ok(reply);
+        }
+        check_is_previewed(&reply, self.preview.as_deref())?;
+        service.has_room()?;
+        let command = |own| Command::Subject(SubjectCommand::ProgrammeLists(own));
+        let mut first = 0;
+        for chunk in chunks {
+            let count = chunk.len() as u32;
+            service
+                .propose(&caller, command(ListCommand::Stage(import, first, chunk)))
+                .await?;
+            first += count;
+        }
+        service
+            .propose(&caller, command(ListCommand::Commit(import)))
+            .await?;
+        let is_applied = |state: &State| state.list_head(programme).revision > import.revision;
+        service
+            .wait_until_applied(|state| is_applied(state).then_some(()))
+            .await?;
+        reply.is_imported = true;
+        Ok(reply)
+    }
+}
+
+fn check_is_previewed(found: &ListChanges, preview: Option<&str>) -> Result<(), ServiceError> {
+    match (preview, found.warnings.first()) {
+        (None, None) => Ok(()),
+        (Some(seen), _) if seen == found.preview => Ok(()),
+        (Some(_), _) => Err(ServiceError::conflict(
+            "the list or the file has changed since the preview, so nothing was imported; preview it again",
+        )),
+        (None, Some(warning)) => Err(ServiceError::conflict(format!(
+            "nothing was imported, because a file with warnings needs a preview; confirm it with that `preview`. {warning}"
+        ))),
+    }
+}
+
+impl Plan {
+    /// Blocks the thread. The state is locked only to copy from it and to check the result.
+    fn new(service: &Service, programme: ExaminerId, bytes: &[u8]) -> Result<Self, ServiceError> {
+        let (revision, held, names) = service.centre.read(|state| {
+            let held = state
+                .members_from(programme, CandidateId(0))
+                .map(|(_, one)| one.clone());
+            let held: Vec<_> = held.collect();
+            let names = export::Names::new(state, &held);
+            (state.list_head(programme).revision, held, names)
+        });
+        let file = ListFile::read(service, programme, bytes, &held)?;
+        let Difference { mut reply, rows } = Difference::new(file, &held, names);
+        service
+            .centre
+            .read(|state| state.check_list_changes(programme, rows.iter()))?;
+
+        let count = rows.len() as u32;
+        let mut hashed = codec::encode(&(programme, revision)).map_err(ServiceError::fault)?;
+        let (mut chunks, mut chunk_start) = (Vec::<Vec<_>>::new(), 0);
+        for row in rows {
+            hashed.extend(codec::encode(&row).map_err(ServiceError::fault)?);
+            match chunks.last_mut() {
+                Some(chunk) if hashed.len() - chunk_start < ENTRY_BYTES_MAX * 3 / 4 => chunk.push(row),
+                _ => {
+                    chunks.push(vec![row]);
+                    chunk_start = hashed.len();
+                }
+            }
+        }
+        let import = ListImport {
+            programme,
+            revision,
+            digest: Hash::blake3(&hashed),
+            rows: count,
+        };
+        reply.preview = import.digest.to_string();
+        Ok(Self {
+            reply,
+            import,
+            chunks,
+        })
+    }
+}

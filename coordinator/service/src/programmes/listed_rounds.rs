@@ -1,0 +1,63 @@
+//! The rows that stand for programmes' rounds in the list of tests, so that nobody gets a round's 1,000 tests there.
+
+use std::{cmp::Reverse, collections::BTreeSet};
+
+use ops_api::access::examiners::{ListedRound, RoundName};
+use state::{State, Terms, examiners::ExaminerId, programmes::Duty, rounds::RoundId};
+
+use super::progress::first_start;
+use crate::{Caller, caller::Scope, query::district_name};
+
+/// The most rounds in the list. A programme's own list has the older ones.
+const LISTED_MAX: usize = 10;
+
+/// The most rounds that are searched for tests which the caller may see.
+const SEARCHED_MAX: usize = 50;
+
+/// Returns the newest rounds in which the caller may see a test that takes place.
+pub(crate) fn newest(state: &State, caller: &Caller, scope: &Scope) -> Vec<ListedRound> {
+    let mut all = Vec::new();
+    for (programme, _) in state.programmes() {
+        let person = caller
+            .trainer()
+            .or(caller.examiner())
+            .filter(|id| *id != programme);
+        let trainer = match person.map(|person| state.duty_in(programme, person)) {
+            Some(None) => continue,
+            Some(Some(Duty::Trainer)) => person,
+            Some(Some(Duty::Manager)) | None => None,
+        };
+        let newest = state.rounds(programme).rev().take(SEARCHED_MAX);
+        all.extend(newest.map(|(id, round)| (Reverse((first_start(round), id)), programme, trainer)));
+    }
+    all.sort_unstable();
+    let rows = all
+        .into_iter()
+        .take(SEARCHED_MAX)
+        .filter_map(|(Reverse((_, id)), programme, trainer)| {
+            let tests = state.tests_of_round(programme, id);
+            let own = tests.filter(|exam| trainer.is_none_or(|trainer| state.trains(trainer, *exam)));
+            let held: Vec<_> = own
+                .filter_map(|exam| state.round_terms(exam))
+                .filter(|terms| !terms.is_cancelled() && scope.sees(terms.district))
+                .collect();
+            let districts: BTreeSet<_> = held.iter().map(|terms| terms.district).collect();
+            Some(ListedRound {
+                name: name(state, programme, id)?,
+                tests: held.len() as u32,
+                districts: districts.into_iter().map(|id| district_name(state, id)).collect(),
+                opens: held.iter().map(Terms::opens).min()?.0,
+                ends: held.iter().map(Terms::ends).max()?.0,
+            })
+        });
+    rows.take(LISTED_MAX).collect()
+}
+
+pub(crate) fn name(state: &State, programme: ExaminerId, id: RoundId) -> Option<RoundName> {
+    Some(RoundName {
+        programme: state.examiner_name(programme).to_owned(),
+        programme_title: state.programme(programme)?.title.clone(),
+        round: id.to_string(),
+        title: state.round(programme, id)?.title.clone(),
+    })
+}

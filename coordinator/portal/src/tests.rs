@@ -4,6 +4,7 @@ mod centre;
 mod certificates;
 mod changes;
 mod commands;
+mod completions;
 mod damage;
 mod evidence;
 mod files;

@@ -209,3 +209,48 @@ impl CompletionsFile {
         Ok(None)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn two_rows_whose_keys_lead_to_one_place_are_both_found() {
+        let (centre, board) = (CentreKey::new([3; 32]), BoardKey::new([4; 32]));
+        let portal = centre.portal_keys(Hash::ZERO);
+        let id = |person: &str| CompletionId::new(&centre, "fln", person);
+        // A search found these two IDs.
+        let people = ["T16591", "T76068"];
+        let [first, second] = people.map(|one| places(&id(one).key(&portal)).next());
+        assert_eq!(first, second);
+        let holders = people.map(|one| Holder {
+            name: one.into(),
+            former_names: Vec::new(),
+            id: one.into(),
+            issued_at: Instant(1),
+            withdrawn_at: None,
+        });
+        let head = Head {
+            programme: "p".into(),
+            title: "t".into(),
+            hours: 1,
+            count: 2,
+        };
+        let (disk, rows) = (
+            tempfile::tempfile().unwrap(),
+            holders.clone().map(|one| (None, one)),
+        );
+        write(
+            &disk,
+            ("fln", 1),
+            (&centre, &portal, &board),
+            &head,
+            rows.into_iter(),
+        )
+        .unwrap();
+        let file = CompletionsFile::open(SignedFile::open(disk, &board.public()).unwrap()).unwrap();
+        for one in holders {
+            assert_eq!(file.holder(&portal, &id(&one.id)).unwrap(), Some(one));
+        }
+    }
+}

@@ -1,6 +1,7 @@
 //! Tests of the whole crate. `centre` writes the files, and the others read them.
 
 mod centre;
+mod completions;
 mod damage;
 mod golden;
 mod objections;

@@ -403,6 +403,30 @@ impl Centre {
         publications.into_iter().chain(last).map(renamed).collect()
     }
 
+    /// A programme's file with these people's certificates, and a new revision.
+    pub(super) fn completions(
+        &mut self,
+        programme: &str,
+        holders: &[(CandidateId, portal_format::completions::Holder)],
+    ) -> File {
+        self.revision += 1;
+        let head = portal_format::completions::Head {
+            programme: "Training".into(),
+            title: "Early reading".into(),
+            hours: 30,
+            count: holders.len() as u32,
+        };
+        let rows = holders.iter().map(|(id, one)| {
+            (
+                Some(access_code_hash(&CODE_KEY, *id, &self.codes[id])),
+                one.clone(),
+            )
+        });
+        let (mut bytes, keys) = (Vec::new(), (&self.key, &self.portal_keys(), &self.board_key()));
+        portal_format::completions::write(&mut bytes, (programme, self.revision), keys, &head, rows).unwrap();
+        (format!("{programme}.completions.portal"), bytes)
+    }
+
     fn closing(&self, sheets: &[String]) -> Proof {
         let sitting = ClosedSitting {
             title: "Morning".into(),

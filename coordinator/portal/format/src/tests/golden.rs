@@ -78,6 +78,12 @@ fn the_golden_records_and_certificate_open_and_a_centre_derives_the_same_keys() 
 }
 
 #[test]
+fn the_golden_certificates_of_completion_open_and_a_centre_derives_the_same_numbers() {
+    let bytes = golden("fln.completions.portal", || super::completions::bytes(2));
+    super::completions::assert_opens(&bytes, 0..2);
+}
+
+#[test]
 fn the_golden_notices_objections_and_answers_open() {
     assert_eq!(
         Board::read(&signed(&golden("board.portal", board_bytes))).unwrap(),

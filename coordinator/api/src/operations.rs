@@ -39,6 +39,7 @@ where
     V: crate::programmes::certificates::Visitor,
     V: crate::programmes::marks::Visitor,
     V: crate::programmes::charter::Visitor,
+    V: crate::programmes::list::Visitor,
 {
     monitoring::Visitor::visit_all(visitor);
     overview::Visitor::visit_all(visitor);
@@ -89,6 +90,7 @@ where
     objections::Visitor::visit_all(visitor);
     logs::Visitor::visit_all(visitor);
     crate::programmes::charter::Visitor::visit_all(visitor);
+    crate::programmes::list::Visitor::visit_all(visitor);
     crate::programmes::certificates::Visitor::visit_all(visitor);
     accounts::Visitor::visit_all(visitor);
     one_pc::Visitor::visit_all(visitor);

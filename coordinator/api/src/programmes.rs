@@ -2,4 +2,5 @@
 
 pub mod certificates;
 pub mod charter;
+pub mod list;
 pub mod marks;

@@ -9,6 +9,7 @@
 //                               where somebody has gone past its warning about the certificate, as on one PC.
 //   data-marks="MARKS"          a count of questions with these marks. The form's `.units output` shows the sums.
 //   data-fills="NAME"           a button that writes its value into the field NAME.
+//   data-previews               a file field that sends its form as soon as a file is chosen. That must only show a preview.
 //   data-keep                   a secret that is shown only once. Nothing takes it off the page.
 //   data-print                  a button that prints. With "now", the page is printed as soon as the button arrives.
 //   data-load="ADDRESS"         a part of the page that loads later.
@@ -48,6 +49,9 @@ export function enhanceForms() {
     if (target instanceof Element && target.closest(".result")) return;
     if (!resultOf(form).querySelector("[data-keep]")) resultOf(form).replaceChildren();
     form.toggleAttribute("data-edited", true);
+  });
+  document.addEventListener("change", ({ target }) => {
+    if (target instanceof HTMLInputElement && target.matches("[data-previews]") && target.value) target.form?.requestSubmit();
   });
   document.addEventListener("click", ({ target }) => {
     if (target instanceof Element && target.matches("[data-print]")) print();

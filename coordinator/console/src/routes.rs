@@ -41,6 +41,7 @@ pub(crate) fn all(site: &Site) -> Vec<Route> {
         people_and_machines(),
         on_one_pc(),
         the_banks(),
+        a_programmes_list(),
         for_a_class(),
         for_examiners(),
         before_the_day(),
@@ -109,6 +110,15 @@ fn the_banks() -> Vec<Route> {
         Upload "/banks/{bank}/file", prepare::test_banks::SaveBank => test_banks::file::save;
         Get "/banks/parts/{part}", prepare::test_banks::ReadBank => test_banks::download;
         Post "/banks/{bank}/unshare", prepare::test_banks::UnshareBank => test_banks::unshare;
+    }
+}
+
+fn a_programmes_list() -> Vec<Route> {
+    use crate::pages::programmes::list;
+    routes! {
+        Get "/programmes/{programme}/list", programmes::list::ExportList => list::page;
+        Upload "/programmes/{programme}/list", programmes::list::ImportList => list::import;
+        Get "/programmes/{programme}/list/file", programmes::list::ExportList => list::file;
     }
 }
 

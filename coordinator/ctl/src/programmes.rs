@@ -2,6 +2,7 @@
 
 pub(crate) mod certificates;
 mod charter;
+mod list;
 
 use std::path::PathBuf;
 
@@ -52,6 +53,12 @@ pub(crate) enum ProgrammeCommand {
         #[arg(long, alias = "district", group = "what", value_delimiter = ',', num_args = 0..)]
         districts: Option<Vec<String>>,
     },
+    /// Replaces a programme's list of people by a file; for managers
+    ///
+    /// It first shows who is added, corrected, moved and removed. Whoever the file lacks is removed.
+    Import(list::ImportOptions),
+    /// Writes a programme's list as a file that can be edited and imported again
+    Export(list::ExportOptions),
     /// Writes the open invitations of the trainers whose accounts the list made; for managers
     ///
     /// It first renews those that have expired.
@@ -111,6 +118,8 @@ pub(crate) async fn run(command: ProgrammeCommand, client: &Client, output: &Out
             };
             charter::decide(ChangeProgramme { programme, body }, client, output).await
         }
+        ProgrammeCommand::Import(options) => list::import(options, client, output).await,
+        ProgrammeCommand::Export(options) => list::export(options, client, output).await,
         ProgrammeCommand::Invitations { programme, out } => {
             charter::invitations(programme, &out, client, output).await
         }

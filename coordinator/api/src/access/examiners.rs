@@ -49,6 +49,8 @@ pub const OPERATIONS: &[&str] = &[
     crate::programmes::certificates::WithdrawCertificates::SPEC.name,
     charter::InviteTrainers::SPEC.name,
     charter::SettleSlips::SPEC.name,
+    crate::programmes::list::ImportList::SPEC.name,
+    crate::programmes::list::ExportList::SPEC.name,
     // Papers and banks.
     banks::CountBank::SPEC.name,
     banks::ListDraws::SPEC.name,

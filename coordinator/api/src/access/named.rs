@@ -67,6 +67,7 @@ const HARMLESS: &[&str] = &[
     "language",
     "partial",
     "penalty",
+    "preview",
     "title",
     // How a file becomes a bank.
     "blueprint",

@@ -1,3 +1,4 @@
 //! Programmes: owners of tests that are no person, with their lists, rounds and certificates.
 
 pub(crate) mod certificates;
+pub(crate) mod list;

@@ -170,6 +170,11 @@ impl Known {
         })
     }
 
+    /// Finds the district that a list's cell names: by its name, a former name, or what users said the value means.
+    pub fn district(&self, value: &str) -> Option<protocol::ids::DistrictId> {
+        Glossary::new(self, &[]).district(value)?.first().copied()
+    }
+
     /// Finds the exam called `name`, ignoring case.
     pub fn exam(&self, name: &str) -> Result<&ExamRow, InvalidOptions> {
         const NAMED_MAX: usize = 20;

@@ -121,9 +121,17 @@ impl ClassFile {
     }
 }
 
-fn is_extra_time(header: &str) -> bool {
+/// Whether a column with this header holds extra time.
+pub fn is_extra_time(header: &str) -> bool {
     let header = header.to_lowercase().replace(['_', '-'], " ");
     EXTRA_TIME.iter().any(|words| header.contains(words))
+}
+
+/// Reads a cell of extra time as minutes, or else as thousandths of a test's duration. An empty cell gives neither.
+pub fn extra_time(header: &str, cell: &str) -> Option<(Option<u16>, Option<u16>)> {
+    let mut name = ListedName::default();
+    read_extra_time(header, cell, &mut name)?;
+    Some((name.extra_minutes, name.person.extra_permille))
 }
 
 /// Reads minutes, minutes for each hour, a percentage, or `yes` for the usual allowance. An empty cell says nothing, so

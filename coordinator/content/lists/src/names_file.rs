@@ -71,7 +71,13 @@ impl NamesFile {
             (None, [only]) => vec![DistrictId(only.id)],
             (None, _) => Vec::new(),
         };
-        let (mut sheets, others) = names::read(bytes, &options.columns).map_err(input_errors)?;
+        let (mut sheets, others) = names::read(bytes, &options.columns).map_err(|errors| {
+            if names::is_too_long(&errors, names::ROWS_MAX) {
+                too_long()
+            } else {
+                input_errors(errors)
+            }
+        })?;
         let footer = sheets
             .iter_mut()
             .flat_map(|sheet| take_footer(&mut sheet.rows, &sheet.further))
@@ -81,12 +87,7 @@ impl NamesFile {
             return Err(fault("", "the list has no name; write one on each line".into()));
         }
         if count > SLIPS_MAX {
-            return Err(fault(
-                "",
-                format!(
-                    "the list has more than {SLIPS_MAX} names; create the exam without list and paper, and then import its applicants"
-                ),
-            ));
+            return Err(too_long());
         }
         let mut file = Self {
             skipped: others.iter().map(|name| format!("sheet \"{name}\"")).collect(),
@@ -259,6 +260,14 @@ fn person(
     Ok(patch)
 }
 
+fn too_long() -> Vec<InputError> {
+    let problem = format!(
+        "the list has more than {SLIPS_MAX} names; hold several tests, or ask the officers for a programme, which takes one \
+         list of up to 100,000 people. An exam of the board takes a list with application numbers"
+    );
+    fault("", problem)
+}
+
 fn fault(column: &str, problem: String) -> Vec<InputError> {
     vec![InputError {
         line: 0,
@@ -365,7 +374,13 @@ mod tests {
         }
         assert!(read("Name\n").is_err());
         assert!(read(&"Asha\n".repeat(SLIPS_MAX)).is_ok());
-        assert!(read(&"Asha\n".repeat(SLIPS_MAX + 1)).is_err());
+        for count in [SLIPS_MAX + 1, 40_000] {
+            let problem = &read(&"Asha\n".repeat(count)).unwrap_err()[0].problem;
+            assert!(
+                problem.contains("more than 500") && problem.contains("programme"),
+                "{problem}"
+            );
+        }
     }
 
     #[test]

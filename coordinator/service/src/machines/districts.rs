@@ -7,6 +7,7 @@ pub(crate) mod place;
 
 use std::collections::BTreeSet;
 
+use lists::application_file::Known;
 use ops_api::{
     DistrictRow, Permission,
     machines::districts::{AddDistrict, ListDistricts, RenameDistrict},
@@ -87,6 +88,22 @@ pub(crate) fn find(service: &Service, text: &str) -> Result<DistrictId, ServiceE
 
 pub(crate) fn find_all(service: &Service, names: &[String]) -> Result<BTreeSet<DistrictId>, ServiceError> {
     names.iter().map(|name| find(service, name)).collect()
+}
+
+/// Returns what a file's reader needs to recognise the names of districts.
+pub(crate) fn known(state: &State) -> Known {
+    let districts = state.districts().map(|(id, row)| DistrictRow {
+        id: id.0,
+        name: row.name.clone(),
+        former_names: state.former_district_names(id).to_vec(),
+        candidates: 0,
+        nodes: 0,
+    });
+    Known {
+        exams: Vec::new(),
+        districts: districts.collect(),
+        meanings: state.meanings().cloned().collect(),
+    }
 }
 
 fn rows(state: &State) -> Vec<DistrictRow> {

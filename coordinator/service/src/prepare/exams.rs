@@ -7,7 +7,7 @@ mod allotment;
 pub(super) mod checker;
 pub(super) mod class_list;
 mod correction;
-pub(super) mod listed_people;
+pub(crate) mod listed_people;
 mod lists;
 mod lock;
 mod matching;

@@ -3,7 +3,7 @@
 
 mod repeat;
 
-use std::sync::Arc;
+use std::{collections::BTreeMap, sync::Arc};
 
 use ops_api::{
     Permission,
@@ -22,6 +22,7 @@ use protocol::{
     ids::{DistrictId, PaperRef},
     sitting::Sitting,
     time::Instant,
+    wording::first_few,
 };
 use state::{
     Command, Stamped, State, SubjectCommand,
@@ -225,6 +226,7 @@ impl<'a> Planner<'a> {
                 "{place} has no exam server of its own; add one before the test starts"
             ));
         }
+        all.extend(other_districts(state, district, people));
         let keeps_slip = |exam: &Exam, one: &Person| {
             one.number
                 .is_some_and(|id| state.registered(exam.id(), id).is_some())
@@ -438,6 +440,30 @@ impl<'a> Planner<'a> {
         self.state.would_await_approval(&stamped)?;
         Ok(stamped.command)
     }
+}
+
+/// Warns of the people whose list names another district than the test's.
+fn other_districts(state: &State, district: DistrictId, people: &[Person]) -> Vec<String> {
+    let (known, mut others) = (districts::known(state), BTreeMap::<_, Vec<_>>::new());
+    for person in people {
+        let mut columns = person.row.columns.iter();
+        let named = columns.find(|(header, _)| import::lists::names::is_district(header));
+        if let Some(other) = named
+            .and_then(|(_, cell)| known.district(cell))
+            .filter(|id| *id != district)
+        {
+            others.entry(other).or_default().push(person.name());
+        }
+    }
+    let own = query::district_name(state, district);
+    let warnings = others.into_iter().map(|(other, names)| {
+        let (other, names) = (query::district_name(state, other), first_few(names, 5));
+        format!(
+            "the list puts {names} in {other}, but they would sit this test in {own} and count there; \
+             hold a test for each district, or ask the officers for a programme"
+        )
+    });
+    warnings.collect()
 }
 
 fn is_served(state: &State, district: DistrictId) -> bool {

@@ -83,7 +83,7 @@ impl ListReader<'_> {
     pub(crate) fn read(&self, names: Vec<ListedName>) -> Result<(Vec<Person>, Vec<NameDoubt>), ServiceError> {
         if names.len() > SLIPS_MAX {
             return Err(ServiceError::conflict(format!(
-                "the list has more than {SLIPS_MAX} candidates; hold several tests, or import these people with application numbers"
+                "the list has more than {SLIPS_MAX} candidates; hold several tests, or ask the officers for a programme, which takes one list of up to 100,000 people"
             )));
         }
         let (mut people, mut doubts, mut seen) = (Vec::new(), Vec::new(), BTreeMap::new());
@@ -212,7 +212,7 @@ fn carried_over(one: Registration) -> Patch {
 }
 
 /// Puts a further column's text on one line, and shortens it. A long remark must not refuse the whole list.
-fn cell(text: &str) -> String {
+pub(crate) fn cell(text: &str) -> String {
     let mut line = text.trim().replace(char::is_control, " ");
     while line.len() > CELL_BYTES_MAX {
         line.pop();

@@ -4,3 +4,4 @@ pub mod certificates;
 pub mod charter;
 pub mod list;
 pub mod marks;
+pub mod people;

@@ -232,6 +232,7 @@ fn the_day_and_after() -> Vec<Route> {
         Post "/sittings/{sitting}/resit", exam_day::amendments::PlanResit => amendments::resit;
         Get "/candidates", prepare::candidates::FindCandidates => candidates::find;
         Get "/candidates/{candidate}", prepare::candidates::GetCandidate => candidates::page;
+        Post "/candidates/{candidate}/details", prepare::registrations::CorrectRegistration => candidates::person::change;
         Get "/candidates/{candidate}/export", prepare::candidate_data::ExportCandidate => candidates::export;
         Post "/candidates/{candidate}", prepare::candidates::RemoveCandidate => candidates::change;
         Get "/papers", prepare::papers::ImportPaper => papers::list;

@@ -65,6 +65,8 @@ pub const OPERATIONS: &[&str] = &[
     papers::ImportPaper::SPEC.name,
     papers::ExportPaper::SPEC.name,
     // People and slips.
+    crate::prepare::candidates::FindCandidates::SPEC.name,
+    crate::prepare::candidates::GetCandidate::SPEC.name,
     slips::RegisterNames::SPEC.name,
     slips::ListSlips::SPEC.name,
     slips::RegisterAgain::SPEC.name,
@@ -146,6 +148,8 @@ pub const TRAINERS_OPERATIONS: &[&str] = &[
     exams::GetExam::SPEC.name,
     sittings::ListSittings::SPEC.name,
     // Her people.
+    crate::prepare::candidates::FindCandidates::SPEC.name,
+    crate::prepare::candidates::GetCandidate::SPEC.name,
     slips::ListSlips::SPEC.name,
     crate::prepare::registrations::CorrectRegistration::SPEC.name,
     // The day of her test.

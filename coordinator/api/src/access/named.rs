@@ -92,6 +92,7 @@ const HARMLESS: &[&str] = &[
     "reuse",
     "skip",
     "status",
+    "text",
     "topics",
     "round",
     "rounds",

@@ -36,7 +36,8 @@ operations! {
     Post "/api/v1/numbers", Manage,
     ReserveNumbers { count: u32 } => CandidateId;
 
-    /// Corrects one candidate's registrations in exams.
+    /// Corrects one candidate's registrations in exams. An examiner's person is corrected in all her tests, and a
+    /// programme's person on its list, which the planned rounds follow. A trainer changes only extra time.
     Post "/api/v1/candidates/{candidate}/registrations", Manage [Quotes],
     CorrectRegistration { candidate: CandidateId } with Correction => Corrected;
 
@@ -175,6 +176,9 @@ pub struct Correction {
     pub access_code: Option<String>,
     /// The fields to change. Those that it leaves out stay as they are.
     pub patch: Patch,
+    /// The fields to change that only the people of examiners and programmes have.
+    #[serde(default)]
+    pub listed: crate::programmes::people::ListedChange,
     /// Whether only to report the changes, without making them.
     #[serde(default)]
     pub dry_run: bool,

@@ -94,6 +94,9 @@ impl Service {
             return Err(unknown.unwrap_or_else(|| denied(caller, permission)));
         }
         named?;
+        self.centre.read(|state| {
+            crate::prepare::exams::correction::member::check_list_decides(state, spec, parameters)
+        })?;
         for (name, value) in &parameters.0 {
             match (name.as_str(), caller.profile()) {
                 ("district", Some(_)) if !caller.scope(permission).sees(districts::find(self, value)?) => {

@@ -6,7 +6,7 @@
 mod allotment;
 pub(super) mod checker;
 pub(super) mod class_list;
-mod correction;
+pub(crate) mod correction;
 pub(crate) mod listed_people;
 mod lists;
 mod lock;
@@ -319,7 +319,8 @@ pub(crate) fn removal(row: &exam::RegistrationRow) -> Option<Removal> {
 /// Returns the candidate's registrations in the districts of `scope`. Category and similar details are included only
 /// for callers who see all districts.
 pub(crate) fn registrations_of(state: &State, id: CandidateId, scope: &Scope) -> Vec<RegistrationRow> {
-    let timetable = state.timetable();
+    // Building the timetable of all years is slow, and only an admit card needs it.
+    let timetable = std::cell::LazyCell::new(|| state.timetable());
     let row = |exam: &ExamId| {
         let (held, exam) = (state.registered(*exam, id)?, state.exam(*exam)?);
         let one = &held.registration;
@@ -346,7 +347,9 @@ pub(crate) fn registrations_of(state: &State, id: CandidateId, scope: &Scope) ->
                 extra_permille: one.extra_permille,
                 needs: one.needs.clone(),
                 details: scope.is_whole_state().then(|| one.details.clone()),
-                card_is_right: state.is_card_right(&timetable, exam.id(), id),
+                card_is_right: state
+                    .card(exam.id(), id)
+                    .and_then(|_| state.is_card_right(&timetable, exam.id(), id)),
                 removed: removal(held),
             })
     };

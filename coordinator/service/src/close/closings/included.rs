@@ -31,9 +31,9 @@ pub(super) async fn correct(
         for (candidate, patch) in patches {
             let body = Correction {
                 exam: Some(other.exam.clone()),
-                access_code: None,
                 patch: patch.clone(),
                 dry_run,
+                ..Correction::default()
             };
             let request = CorrectRegistration {
                 candidate: *candidate,

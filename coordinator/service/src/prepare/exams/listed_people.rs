@@ -173,7 +173,7 @@ impl ListReader<'_> {
 
 /// Refuses an examiner the fields that only the board's exams have. Checking them would tell her of the board's
 /// applications and exam centres.
-pub(super) fn check_fields(caller: &Caller, patch: &Patch) -> Result<(), ServiceError> {
+fn check_fields(caller: &Caller, patch: &Patch) -> Result<(), ServiceError> {
     let texts = [&patch.application, &patch.venue, &patch.hall, &patch.seat];
     if caller.examiner().is_some() && texts.into_iter().flatten().any(|text| !text.is_empty()) {
         return Err(ServiceError::bad_request(

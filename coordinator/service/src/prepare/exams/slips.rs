@@ -5,7 +5,7 @@ use exams::{Patch, Registration};
 use ops_api::{
     access::accounts::Secret,
     prepare::{
-        registrations::{Correction, ImportRegistrations, RegistrationChunk, RegistrationEntry},
+        registrations::{ImportRegistrations, RegistrationChunk, RegistrationEntry},
         slips::{ListSlips, RenewSlip, RenewSlips, SLIPS_MAX, Slip},
     },
 };
@@ -21,7 +21,7 @@ use state::{
     slips::SlipCommand,
 };
 
-use super::{correction::correct_in_exams, walk};
+use super::walk;
 use crate::{
     Caller, Handler, Service, ServiceError, blocking, exam_day::halls::test_sheets, lookup,
     prepare::slip_codes::derived_code,
@@ -30,29 +30,21 @@ use crate::{
 impl Handler for RenewSlip {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let candidate = self.candidate;
-        if service.centre.read(|state| state.first_slip(candidate).is_none()) {
+        // One registration is enough, because a person has one code for all their exams.
+        let newest = service.centre.read(|state| {
+            let is_own = |exam: &ExamId| caller.examiner().is_none_or(|own| state.runs_test(own, *exam));
+            let mut all = state.exams_of(candidate).iter().copied();
+            state.first_slip(candidate).and_then(|_| all.rfind(is_own))
+        });
+        let Some(exam) = newest else {
             return Ok(None);
-        }
-        let before = service
+        };
+        let command = Command::Subject(SubjectCommand::Slips(SlipCommand::Renew(candidate)));
+        Box::pin(renew(&service, &caller, exam, &[candidate], command)).await?;
+        let code = service
             .centre
             .read(|state| present_code(&service, state, candidate));
-        service
-            .propose(
-                &caller,
-                Command::Subject(SubjectCommand::Slips(SlipCommand::Renew(candidate))),
-            )
-            .await?;
-        let code = service
-            .wait_until_applied(|state| {
-                present_code(&service, state, candidate).filter(|code| Some(code) != before.as_ref())
-            })
-            .await?;
-        let body = Correction {
-            access_code: Some(code.clone()),
-            ..Correction::default()
-        };
-        Box::pin(correct_in_exams(service, caller, candidate, body)).await?;
-        Ok(Some(Secret(code)))
+        Ok(code.map(Secret))
     }
 }
 

@@ -29,6 +29,12 @@ impl Checker<'_> {
         if held.is_none() && listed.is_some_and(|row| !row.id.is_empty()) {
             return Ok(None);
         }
+        // A programme's list says who has a number, and an examiner's correction reaches her closed tests too.
+        let is_examiners =
+            matches!(source, Source::Correction) && self.state.is_examiners_exam(Some(self.exam));
+        if is_examiners || self.state.programme_of(self.exam).is_some() {
+            return Ok(None);
+        }
         // In a closed exam, a name changes only by an exception that two officers approve.
         let is_open = self.state.editions(self.exam).next().is_none();
         let is_renamed = held.is_none_or(|held| held.name != new.name);

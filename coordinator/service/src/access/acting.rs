@@ -12,6 +12,18 @@ use state::{
 
 use crate::{Caller, Service, ServiceError, caller::Acting};
 
+/// What an examiner works on.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Work {
+    /// She acts for no programme.
+    Own,
+    /// She acts for a programme, and has no paper of her own so far.
+    Programmes,
+    Both,
+    /// Her account is only a trainer's.
+    Training,
+}
+
 impl Service {
     /// Returns `caller` as she acts in a request with these parameters. A caller who already acts for a programme stays
     /// with it, so that all calls of one console page agree.
@@ -36,6 +48,24 @@ impl Service {
                 None => return Ok(caller.clone()),
             };
             Ok(Caller::Acting(Box::new(acting)))
+        })
+    }
+
+    /// Returns what an examiner works on, whichever programme she acts for now. The console's menu follows it.
+    pub fn work_of(&self, caller: &Caller) -> Work {
+        let Some(person) = caller.person() else {
+            return Work::Own;
+        };
+        self.centre.read(|state| {
+            if state.is_only_trainer(person) {
+                Work::Training
+            } else if state.duties_of(person).next().is_none() {
+                Work::Own
+            } else if state.papers_of_examiner(person).next().is_none() {
+                Work::Programmes
+            } else {
+                Work::Both
+            }
         })
     }
 }

@@ -14,19 +14,24 @@ use crate::{
     access::approvals::Reason,
     exam_day::halls::{Door, HallEntry},
     operation::operations,
+    programmes::people::Person,
 };
 
 operations! {
-    /// Finds candidates by number, roll number, application number, certificate number or part of a name. Removed
+    /// Finds candidates by number, roll number, ID, application number, certificate number or part of a name. Removed
     /// candidates are found too. In a very large installation, earlier candidates are searched only if no recent one
-    /// matches.
+    /// matches. Officers and auditors also find the people of tests and programmes. An examiner finds only those of her
+    /// tests, of the programmes that she manages, and of the groups that she trains.
     Get "/api/v1/candidates/search", Candidates [Shows("search for candidates")],
     FindCandidates {
         /// The search text, of at most 100 characters. A name may be in another script than the registration's.
         text: String,
+        /// Searches only this programme's list.
+        programme: Option<String>,
     } => CandidatesFound;
 
-    /// Returns a candidate with their exams, as far as the nodes have delivered them. It shows no answers and no marks.
+    /// Returns a candidate with their exams, as far as the nodes have delivered them. It shows no answers, and marks only
+    /// for the people of examiners and programmes.
     Get "/api/v1/candidates/{candidate}", Candidates [Shows("one candidate")],
     GetCandidate {
         candidate: CandidateId,
@@ -63,7 +68,7 @@ pub struct CandidatesFound {
 }
 
 /// The person who has a candidate number, or had it last.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct CandidateRow {
     /// The number on the admit card.
@@ -77,8 +82,20 @@ pub struct CandidateRow {
     pub has_slip: bool,
     /// The name of the candidate's district.
     pub district: String,
-    /// The candidate's batch in a roster of version 0.8.0 or earlier; otherwise empty.
+    /// The candidate's batch on a programme's list, or in a roster of version 0.8.0 or earlier; otherwise empty.
     pub batch: String,
+    /// Their ID on the list of a test or a programme, such as a staff number.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub id: String,
+    /// The short name of their programme, or the name of the examiner whose tests they are in.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub owner: String,
+    /// The name of their trainer on a programme's list.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub trainer: String,
+    /// Whether their programme's list no longer names them.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_off_list: bool,
     /// Who removed the candidate, when and why. Null unless they are removed.
     pub removed: Option<Removal>,
 }
@@ -123,6 +140,9 @@ pub struct CandidateRecord {
     /// The candidate's entries in the debarment list. Empty for an account that is limited to some districts.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub debarments: Vec<super::debarments::DebarmentRow>,
+    /// Their tests and marks. Absent unless they are in an examiner's tests or on a programme's list.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub person: Option<Person>,
 }
 
 /// One candidate in one sitting.

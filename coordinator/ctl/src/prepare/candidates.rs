@@ -1,5 +1,7 @@
 //! `parikshactl candidate` finds, shows, exports, corrects and removes individual candidates.
 
+mod person;
+
 use std::path::{Path, PathBuf};
 
 use clap::Subcommand;
@@ -44,15 +46,18 @@ const WITHOUT_A_LINE: &str =
 pub(crate) enum CandidateCommand {
     #[command(flatten)]
     List(ListCommand),
-    /// Finds candidates by a number on their admit card or certificate, or by part of a name
+    /// Finds candidates by a number on their admit card, slip or certificate, by their ID, or by part of a name
     Find {
         /// For example 27001, PUN-0042, sunita patil, sunita patil pune or पाटील
         #[arg(required = true)]
         text: Vec<String>,
+        /// Only on this programme's list
+        #[arg(long)]
+        programme: Option<String>,
     },
-    /// Shows a candidate and what happened in their exams, without answers or marks
+    /// Shows a candidate and what happened in their exams; for the people of tests, with their marks
     Show {
-        /// The number on the admit card
+        /// The number on the admit card or slip
         candidate: CandidateId,
         /// Only this sitting, however long ago it was
         #[arg(long)]
@@ -68,7 +73,8 @@ pub(crate) enum CandidateCommand {
     },
     /// Changes a candidate's details or seat, or gives them a new access code
     ///
-    /// After the closing, a change of details is an exception: see `exam exception add`.
+    /// After an exam's closing, a change of details is an exception: see `exam exception add`. An examiner's person is
+    /// corrected in all her tests, and a programme's person on its list.
     Correct(Box<Correction>),
     /// Takes a candidate out of their exams
     ///
@@ -105,13 +111,18 @@ pub(crate) async fn run(command: CandidateCommand, client: &Client, output: &Out
         CandidateCommand::List(command) => registrations::run(command, client, output).await,
         CandidateCommand::Debar(options) => debarments::debar(*options, client, output).await,
         CandidateCommand::Debarred(command) => debarments::run(command, client, output).await,
-        CandidateCommand::Find { text } => {
-            let search = client.call(FindCandidates { text: text.join(" ") });
+        CandidateCommand::Find { text, programme } => {
+            let search = client.call(FindCandidates {
+                text: text.join(" "),
+                programme,
+            });
             output.show(&output.spin("searching", search).await?, list)
         }
         CandidateCommand::Show { candidate, sitting } => {
             let record = client.call(GetCandidate { candidate, sitting });
-            output.show(&output.spin("reading the exam", record).await?, describe)?;
+            output.show(&output.spin("reading the exam", record).await?, |record| {
+                describe(record, sitting)
+            })?;
             output.note("\nThis is what has reached the main server. `parikshactl status` shows whether the district has more.");
             Ok(())
         }
@@ -190,28 +201,37 @@ fn list(found: &CandidatesFound) -> String {
     if found.total == 0 {
         return "nobody matches; try fewer words, or the beginning of the surname".to_owned();
     }
-    let has_batches = found.candidates.iter().any(|row| !row.batch.is_empty());
-    let cells = |row: &CandidateRow| {
-        let state = if row.removed.is_some() {
-            "removed"
-        } else {
-            "registered"
-        };
-        let mut cells = vec![
-            row.number.to_string(),
-            row.name.clone(),
-            row.roll.clone(),
-            row.district.clone(),
-        ];
-        cells.extend(has_batches.then(|| row.batch.clone()));
-        cells.push(state.to_owned());
-        cells
-    };
     let has_slips = found.candidates.iter().any(|row| row.has_slip);
-    let roll = if has_slips { "roll" } else { "admit card" };
-    let mut header = vec!["number", "name", roll, "district", "batch", "state"];
-    header.retain(|name| has_batches || *name != "batch");
-    let table = table(&header, found.candidates.iter().map(cells));
+    let columns = |row: &CandidateRow| {
+        let is_removed = row.removed.is_some() || row.is_off_list;
+        let roll = if row.roll == row.id { "" } else { &row.roll };
+        [
+            ("number", row.number.to_string()),
+            ("name", row.name.clone()),
+            ("ID", row.id.clone()),
+            (if has_slips { "roll" } else { "admit card" }, roll.to_owned()),
+            ("district", row.district.clone()),
+            ("of", row.owner.clone()),
+            ("trainer", row.trainer.clone()),
+            ("batch", row.batch.clone()),
+            (
+                "state",
+                if is_removed { "removed" } else { "registered" }.to_owned(),
+            ),
+        ]
+    };
+    let rows: Vec<_> = found.candidates.iter().map(columns).collect();
+    let is_filled = |place: &usize| rows.iter().any(|row| !row[*place].1.is_empty());
+    let all = columns(&CandidateRow::default());
+    let filled: Vec<_> = (0..all.len()).filter(is_filled).collect();
+    let header: Vec<_> = filled.iter().map(|place| all[*place].0).collect();
+    let cells = rows.iter().map(|row| {
+        filled
+            .iter()
+            .map(|place| row[*place].1.clone())
+            .collect::<Vec<_>>()
+    });
+    let table = table(&header, cells);
     match found.total.saturating_sub(found.candidates.len() as u64) {
         0 => table,
         more => format!(
@@ -221,8 +241,13 @@ fn list(found: &CandidatesFound) -> String {
     }
 }
 
-fn describe(record: &CandidateRecord) -> String {
-    let mut parts = vec![registration(record)];
+/// A test's person may have hundreds of tests, so only the named `sitting` is told step by step.
+fn describe(record: &CandidateRecord, sitting: Option<SittingId>) -> String {
+    let mut parts = vec![match &record.person {
+        Some(one) if sitting.is_none() => return person::describe(&record.candidate, one),
+        Some(one) => person::describe(&record.candidate, one),
+        None => registration(record),
+    }];
     parts.extend(record.exams.iter().map(|one| exam(one, &record.candidate.name)));
     if record.exams.is_empty() {
         parts.push("no sitting of theirs was found".to_owned());
@@ -331,8 +356,8 @@ fn roster_entry(record: &CandidateRecord) -> String {
     section(format!("candidate {}, {}", row.number, row.name), fields)
 }
 
-fn exam(exam: &CandidateExam, current_name: &str) -> String {
-    let status = match exam.status {
+fn status(status: ExamStatus) -> &'static str {
+    match status {
         ExamStatus::NotBegun => "not begun",
         ExamStatus::Absent => "absent",
         ExamStatus::NotReceived => "not known: their exam centre has not delivered",
@@ -340,7 +365,14 @@ fn exam(exam: &CandidateExam, current_name: &str) -> String {
         ExamStatus::Cancelled => "the sitting was cancelled",
         ExamStatus::Open => "begun, not handed in",
         ExamStatus::HandedIn => "handed in",
+        ExamStatus::Archived => "archived",
+    }
+}
+
+fn exam(exam: &CandidateExam, current_name: &str) -> String {
+    let status = match exam.status {
         ExamStatus::Archived => &format!("add --sitting {} to read it", exam.sitting),
+        other => status(other),
     };
     let mut fields = vec![(
         "open",

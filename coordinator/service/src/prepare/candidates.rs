@@ -2,73 +2,41 @@
 
 mod exams;
 mod export;
+mod find;
+mod person;
+pub(crate) mod reader;
 mod search;
 
-use ops_api::{
-    Permission,
-    prepare::{
-        candidates::{
-            CandidateRecord, CandidateRow, CandidatesFound, FindCandidates, GetCandidate, RemoveCandidate,
-            RestoreCandidate,
-        },
-        registrations::Removal,
-    },
+use ops_api::prepare::{
+    candidates::{CandidateRecord, CandidateRow, GetCandidate, RemoveCandidate, RestoreCandidate},
+    registrations::Removal,
 };
-use portal_format::certificate::CertificateId;
-use protocol::{
-    exam::ExamId,
-    ids::{CandidateId, SittingId},
-    time::Instant,
-};
+use protocol::{exam::ExamId, ids::CandidateId, time::Instant};
 use state::{Entrant, Group, Rejection, State, exam::ExamCommand};
 
-use self::search::Search;
+use self::reader::{Reader, is_tests_person};
 use crate::{
     Caller, Handler, Service, ServiceError, blocking,
-    caller::Scope,
     lookup::{self, known_sitting},
     prepare::exams::{command, current_exams},
-    query::{CANDIDATES_AT_ONCE, Listed, current_candidates, district_name},
+    query::district_name,
 };
-
-const FOUND_MAX: usize = 50;
-/// The maximum length of a search text, which equals that of the longest name.
-const SEARCH_CHARS_MAX: usize = 100;
-
-impl Handler for FindCandidates {
-    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        if !(1..=SEARCH_CHARS_MAX).contains(&self.text.trim().chars().count()) {
-            return Err(ServiceError::bad_request(format!(
-                "give a number, an application number or part of a name, in 1 to {SEARCH_CHARS_MAX} characters"
-            )));
-        }
-        let scope = caller.scope(Permission::Candidates);
-        let holder =
-            CertificateId::holder(&service.cluster_key.portal_key(), &self.text).filter(|(exam, id)| {
-                service
-                    .centre
-                    .read(|state| state.registered(ExamId::of(exam), *id).is_some())
-            });
-        blocking::run(move || match holder {
-            Some((_, id)) => find_among(&service, &Search::new(&id.to_string()), &scope, &[id]),
-            None => find(&service, &Search::new(&self.text), &scope),
-        })
-        .await
-    }
-}
 
 impl Handler for GetCandidate {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        let (id, now) = (self.candidate, service.now());
-        let scope = caller.scope(Permission::Candidates);
-        if service
-            .centre
-            .read(|state| state.entrants(id).next().is_some() && shown(state, id, &scope).is_none())
-        {
-            return Err(ServiceError::forbidden(format!(
-                "candidate {id} is not of your districts"
-            )));
-        }
+        let (id, now, reader) = (self.candidate, service.now(), Reader::new(&caller));
+        let is_of_tests = service.centre.read(|state| {
+            let is_of_tests = caller.examiner().is_some() || is_tests_person(state, id);
+            match found_row(state, &reader, id) {
+                Some(_) => Ok(is_of_tests),
+                None if is_of_tests || state.entrants(id).next().is_none() => {
+                    Err(Rejection::UnknownCandidate(id).into())
+                }
+                None => Err(ServiceError::forbidden(format!(
+                    "candidate {id} is not of your districts"
+                ))),
+            }
+        })?;
         // Loading an evicted sitting takes seconds and much memory, so only one is loaded.
         let wanted = match self.sitting {
             Some(sitting) => Some(known_sitting(&service, sitting)?),
@@ -78,10 +46,16 @@ impl Handler for GetCandidate {
             Some(sitting) => Some(service.centre.load(sitting).await?),
             None => None,
         };
-        let found = service
-            .centre
-            .read(|state| record(state, id, &scope, self.sitting, now));
-        Ok(found.ok_or(Rejection::UnknownCandidate(id))?)
+        let found = service.centre.read(|state| record(state, id, &reader, now));
+        let mut found = found.ok_or(Rejection::UnknownCandidate(id))?;
+        if is_of_tests {
+            let (service, record) = (service.clone(), found.clone());
+            found.person = Some(blocking::run(move || person::describe(&service, &caller, &record)).await??);
+        }
+        found
+            .exams
+            .retain(|one| self.sitting.is_none_or(|only| only == one.sitting));
+        Ok(found)
     }
 }
 
@@ -93,7 +67,7 @@ impl Handler for RemoveCandidate {
             let removal = ExamCommand::Remove(*exam, candidate, reason.to_owned());
             service.propose(&caller, command(removal)).await?;
         }
-        wait_for_record(&service, candidate, &exams, |one| one.is_removed).await
+        wait_for_record(&service, &caller, candidate, &exams, |one| one.is_removed).await
     }
 }
 
@@ -106,7 +80,7 @@ impl Handler for RestoreCandidate {
                 .propose(&caller, command(ExamCommand::Restore(*exam, candidate)))
                 .await?;
         }
-        wait_for_record(&service, candidate, &exams, |one| !one.is_removed).await
+        wait_for_record(&service, &caller, candidate, &exams, |one| !one.is_removed).await
     }
 }
 
@@ -127,6 +101,7 @@ fn exams_to_change(
 /// Waits until `is_changed` is true of the candidate in all `exams` on this coordinator, and returns their record.
 async fn wait_for_record(
     service: &Service,
+    caller: &Caller,
     id: CandidateId,
     exams: &[ExamId],
     is_changed: fn(Entrant<'_>) -> bool,
@@ -135,72 +110,38 @@ async fn wait_for_record(
         let is_applied = exams
             .iter()
             .all(|exam| state.entrant(Some(*exam), id).is_some_and(is_changed));
-        record(state, id, &Scope::WHOLE_STATE, None, service.now()).filter(|_| is_applied)
+        record(state, id, &Reader::new(caller), service.now()).filter(|_| is_applied)
     };
     service.wait_until_applied(changed).await
 }
 
-/// Searches the current candidates first. Candidates of past years are found only by their number, or if no current
-/// candidate matches.
-fn find(service: &Service, search: &Search, scope: &Scope) -> CandidatesFound {
-    let mut recent = service
-        .centre
-        .read(|state| current_candidates(state, service.now()));
-    if let Some(number) = search.number
-        && let Err(place) = recent.binary_search(&number)
-    {
-        recent.insert(place, number);
-    }
-    let found = find_among(service, search, scope, &recent);
-    if found.total > 0 {
-        return found;
-    }
-    let mut others = service.centre.read(State::candidate_ids);
-    others.retain(|id| recent.binary_search(id).is_err());
-    find_among(service, search, scope, &others)
-}
-
-/// Searches among `ids`, and returns the best matches. It reads in chunks, so that the state's lock never delays
-/// applying Raft entries for long.
-fn find_among(service: &Service, search: &Search, scope: &Scope, ids: &[CandidateId]) -> CandidatesFound {
-    let mut matches = Vec::new();
-    for ids in ids.chunks(CANDIDATES_AT_ONCE) {
-        service.centre.read(|state| {
-            let board = Listed::for_board(state);
-            let ranked = |&id| {
-                let ranks = state
-                    .entrants(id)
-                    .filter(|one| scope.sees(one.district) && board.has_exam_or_none(one.group.exam()))
-                    .filter_map(|one| {
-                        let district = state.district(one.district).map_or("", |row| &row.name);
-                        let application = one.group.exam().and_then(|exam| state.registered(exam, id));
-                        let by_application =
-                            application.and_then(|row| search.rank_roll(&row.registration.application));
-                        by_application.or_else(|| search.rank(id, one.into(), district))
-                    });
-                Some((ranks.min()?, id))
-            };
-            matches.extend(ids.iter().filter_map(ranked));
-        });
-    }
-    matches.sort_unstable();
-    let best = matches.iter().take(FOUND_MAX);
-    CandidatesFound {
-        candidates: service.centre.read(|state| {
-            best.filter_map(|(_, id)| Some(row(state, &shown(state, *id, scope)?)))
-                .collect()
-        }),
-        total: matches.len() as u64,
-    }
-}
-
-/// Returns the candidate's first registration within `scope`, preferring one that is not removed. Somebody who has
+/// Returns the candidate's first registration that `reader` sees, preferring one that is not removed. Somebody who has
 /// none is shown as an old roster has them.
-fn shown<'a>(state: &'a State, id: CandidateId, scope: &Scope) -> Option<Entrant<'a>> {
-    state
-        .entrants(id)
-        .filter(|one| scope.sees(one.district))
-        .min_by_key(|one| (one.group.exam().is_none(), one.is_removed))
+fn shown<'a>(state: &'a State, reader: &Reader, id: CandidateId) -> Option<Entrant<'a>> {
+    let all = reader.entrants(state, id);
+    all.min_by_key(|one| (one.group.exam().is_none(), one.is_removed))
+}
+
+/// Returns `None` for somebody whom `reader` does not see. A programme's person is shown as its list has them.
+fn found_row(state: &State, reader: &Reader, id: CandidateId) -> Option<CandidateRow> {
+    if state.programme_of_number(id).is_none() {
+        return Some(row(state, &shown(state, reader, id)?));
+    }
+    let (programme, member) = reader.member(state, id)?;
+    let name = |owner| state.examiner_name(owner).to_owned();
+    Some(CandidateRow {
+        number: id,
+        name: member.name.clone(),
+        roll: member.row.id.clone(),
+        has_slip: true,
+        district: district_name(state, member.group.district),
+        batch: member.group.batch.clone(),
+        id: member.row.id.clone(),
+        owner: name(programme),
+        trainer: member.group.trainer.map_or_default(name),
+        is_off_list: member.is_removed,
+        removed: None,
+    })
 }
 
 pub(crate) fn row(state: &State, one: &Entrant<'_>) -> CandidateRow {
@@ -223,7 +164,13 @@ pub(crate) fn row(state: &State, one: &Entrant<'_>) -> CandidateRow {
                 .and_then(crate::prepare::exams::removal),
         ),
     };
+    let exam = one.group.exam();
+    let test = exam.and_then(|exam| state.test(exam));
+    let test = test.filter(|_| state.is_examiners_exam(exam));
+    let listed = exam.and_then(|exam| state.list_row(exam, one.id));
     CandidateRow {
+        id: listed.map_or_default(|row| row.id.clone()),
+        owner: test.map_or_default(|test| state.examiner_name(test.owner).to_owned()),
         number: one.id,
         name: one.name.to_owned(),
         roll: one.roll.to_owned(),
@@ -231,43 +178,46 @@ pub(crate) fn row(state: &State, one: &Entrant<'_>) -> CandidateRow {
         district: crate::prepare::exams::district_name(state, Some(one.district)),
         batch: batch.to_owned(),
         removed,
+        ..CandidateRow::default()
     }
 }
 
-fn record(
-    state: &State,
-    id: CandidateId,
-    scope: &Scope,
-    only: Option<SittingId>,
-    now: Instant,
-) -> Option<CandidateRecord> {
-    let one = shown(state, id, scope)?;
-    let (seat, choices) = (
-        state.seat_of(&one).cloned().unwrap_or_default(),
-        state.choices_of(&one),
-    );
-    let mut exams = exams::of(state, id, only, now);
+fn record(state: &State, id: CandidateId, reader: &Reader, now: Instant) -> Option<CandidateRecord> {
+    let (candidate, scope) = (found_row(state, reader, id)?, &reader.scope);
+    // A programme's person has no registration before their first round.
+    let one = shown(state, reader, id);
+    let seat = one
+        .and_then(|one| state.seat_of(&one).cloned())
+        .unwrap_or_default();
+    let choices = one.map_or_default(|one| state.choices_of(&one).clone());
+    let sees = |exam: Option<&str>| reader.sees_exam(state, exam.map(ExamId::of));
+    let mut exams = exams::of(state, id, None, now);
     exams.retain(|exam| {
-        exam.exam.is_none()
-            || state
-                .person(exam.sitting, id)
-                .is_some_and(|person| scope.sees(person.district))
+        let is_near = |person: state::Person<'_>| scope.sees(person.district);
+        sees(exam.exam.as_deref())
+            && (exam.exam.is_none() || state.person(exam.sitting, id).is_some_and(is_near))
     });
+    let mut registrations = crate::prepare::exams::registrations_of(state, id, scope);
+    registrations.retain(|row| sees(Some(&row.exam)));
     let mut debarments = crate::prepare::debarments::of_candidate(state, id, now);
-    debarments.retain(|_| scope.is_whole_state());
+    debarments.retain(|_| scope.is_whole_state() && sees(None));
     Some(CandidateRecord {
         debarments,
-        candidate: row(state, &one),
-        extra_permille: one.extra_permille,
-        needs: state.needs_of(&one),
-        medium: choices.medium.clone(),
-        electives: choices.electives.clone(),
+        candidate,
+        extra_permille: one.map_or(0, |one| one.extra_permille),
+        needs: one.map_or_default(|one| state.needs_of(&one)),
+        medium: choices.medium,
+        electives: choices.electives,
         centre: seat.hall.centre,
         hall: seat.hall.name,
         seat: seat.label,
-        moves_to: state.waiting_move(id).map(|to| district_name(state, to)),
-        in_roster: one.group.exam().is_none(),
-        registrations: crate::prepare::exams::registrations_of(state, id, scope),
+        moves_to: state
+            .waiting_move(id)
+            .filter(|_| sees(None))
+            .map(|to| district_name(state, to)),
+        in_roster: one.is_some_and(|one| one.group.exam().is_none()),
+        registrations,
         exams,
+        person: None,
     })
 }

@@ -1,5 +1,6 @@
 //! The pages for one candidate: finding them, seeing what happened in their exams, and helping them.
 
+pub(crate) mod person;
 mod registration;
 
 use ops_api::{
@@ -41,7 +42,8 @@ use crate::{
 #[template(path = "prepare/candidates/find.html")]
 struct Find<'a> {
     cx: &'a Context,
-    registered: u64,
+    /// The number of the board's candidates. `None` where the page searches only the people of tests.
+    registered: Option<u64>,
     found: Option<CandidatesFound>,
     sittings: Vec<&'a SittingRow>,
 }
@@ -65,11 +67,25 @@ struct NewCode {
 }
 
 impl Find<'_> {
+    /// Returns whether any found candidate has this field, so that the table needs its column.
+    fn has(&self, field: &str) -> bool {
+        let mut all = self.found.iter().flat_map(|found| &found.candidates);
+        all.any(|row| match field {
+            "id" => !row.id.is_empty(),
+            "roll" => row.roll != row.id,
+            "group" => !(row.trainer.is_empty() && row.batch.is_empty()),
+            _ => {
+                !(row.owner.is_empty()
+                    || [self.cx.name(), &self.cx.form.text("programme")].contains(&row.owner.as_str()))
+            }
+        })
+    }
+
     /// Returns whether the page speaks of roll numbers, and not of admit cards and applications.
     fn is_for_class(&self) -> bool {
         match &self.found {
             Some(found) if !found.candidates.is_empty() => found.candidates.iter().any(|row| row.has_slip),
-            Some(_) | None => self.cx.installation().one_pc,
+            Some(_) | None => self.registered.is_none() || self.cx.installation().one_pc,
         }
     }
 }
@@ -161,24 +177,25 @@ fn timeline(exam: &CandidateExam) -> Vec<(i64, ExamEventKind, &str)> {
 }
 
 pub(crate) async fn find(cx: Context) -> PageResult {
-    let overview = cx.call(GetOverview { recent: true }).await?;
+    let programme: Option<String> = cx.form.get("programme")?;
+    let overview = if cx.is_examiner() || programme.is_some() {
+        None
+    } else {
+        Some(cx.call(GetOverview { recent: true }).await?)
+    };
     let found = match cx.form.get("q")? {
-        Some(text) => Some(cx.call(FindCandidates { text }).await?),
+        Some(text) => Some(cx.call(FindCandidates { text, programme }).await?),
         None => None,
     };
-    let registered = overview
-        .status
-        .districts
-        .iter()
-        .map(|row| row.candidates.registered)
-        .sum();
-    let sittings = overview
-        .sittings
-        .iter()
-        .rev()
-        .filter(|row| row.reserve_of.is_none() && row.opens <= overview.at)
-        .take(10)
-        .collect();
+    let registered = overview.as_ref().map(|all| {
+        let districts = all.status.districts.iter();
+        districts.map(|row| row.candidates.registered).sum()
+    });
+    let opened = overview.iter().flat_map(|all| {
+        let newest = all.sittings.iter().rev();
+        newest.filter(|row| row.reserve_of.is_none() && row.opens <= all.at)
+    });
+    let sittings = opened.take(10).collect();
     Reply::page(
         t("common.candidates"),
         &Find {
@@ -197,6 +214,12 @@ pub(crate) async fn page(cx: Context) -> PageResult {
             sitting: cx.form.get("sitting")?,
         })
         .await?;
+    // The board's staff read a sitting's steps, and open an attempt again, on the page that the board's candidates have.
+    if let Some(one) = &record.person
+        && (cx.is_examiner() || !cx.form.has("sitting"))
+    {
+        return person::page(&cx, &record.candidate, one);
+    }
     let (overview, exams) = (
         cx.call(GetOverview { recent: false }).await?,
         &cx.call(ListExams { recent: false }).await?,

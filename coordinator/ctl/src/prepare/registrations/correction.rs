@@ -8,10 +8,15 @@ use export::access_codes;
 use lists::application_file::{self, Code, Known};
 use ops_api::{
     InputError,
+    access::accounts::GetCaller,
+    machines::districts::ListDistricts,
     prepare::{
         candidates::{CandidateRecord, GetCandidate},
+        exams::ListExams,
         registrations::{self, CorrectRegistration, Corrected},
+        slips::RenewSlip,
     },
+    programmes::people::ListedChange,
 };
 use protocol::{ids::CandidateId, roster::access_code};
 
@@ -21,7 +26,7 @@ use crate::{client::Client, failure::Failure, output::Output};
 #[derive(Debug, clap::Args)]
 #[command(group(ArgGroup::new("change").required(true).multiple(true)))]
 pub(crate) struct Correction {
-    /// The number on the admit card
+    /// The number on the admit card or slip
     candidate: CandidateId,
     /// Only their registration in this exam [default: all their exams that are not over]
     #[arg(long)]
@@ -38,6 +43,20 @@ pub(crate) struct Correction {
     /// Extra time, from 0 to 60
     #[arg(long, group = "change", value_name = "MINUTES")]
     extra_minutes_per_hour: Option<String>,
+    /// Extra time in tests: minutes (20), a share (25%), or "" for none
+    #[arg(
+        long,
+        group = "change",
+        value_name = "TIME",
+        conflicts_with = "extra_minutes_per_hour"
+    )]
+    extra_time: Option<String>,
+    /// Their trainer in a programme; "" for none
+    #[arg(long, group = "change", value_name = "NAME")]
+    trainer: Option<String>,
+    /// Their batch in a programme; "" for none
+    #[arg(long, group = "change")]
+    batch: Option<String>,
     /// All their needs, with commas: scribe, letters, contrast, reader; or none
     #[arg(long, group = "change")]
     needs: Option<String>,
@@ -82,6 +101,7 @@ pub(crate) struct Correction {
 pub(crate) async fn run(correction: Correction, client: &Client, output: &Output) -> Result<(), Failure> {
     let candidate = correction.candidate;
     let mut request = checked(&correction, client).await?;
+    let mut slip = None;
     if let Some(path) = &correction.new_code {
         let record = client
             .call(GetCandidate {
@@ -89,7 +109,16 @@ pub(crate) async fn run(correction: Correction, client: &Client, output: &Output
                 sitting: None,
             })
             .await?;
-        request.body.access_code = Some(new_code(path, &record, request.body.patch.name.as_deref())?);
+        if record.person.is_some() {
+            slip = Some((path, record));
+        } else {
+            let code = access_code(rand::random());
+            write_code(path, &record, correction.name.as_deref(), &code)?;
+            request.body.access_code = Some(code);
+        }
+    }
+    if let Some((path, record)) = slip {
+        renew_slip(path, &record, correction.name.as_deref(), client).await?;
     }
     let done = client.call(request).await?;
     output.show(&done, |done| describe(&correction, done))?;
@@ -128,10 +157,36 @@ impl Correction {
     }
 }
 
-/// Generates an access code and writes it to `path`, so that it is saved before anything is sent.
-fn new_code(path: &Path, record: &CandidateRecord, new_name: Option<&str>) -> Result<String, Failure> {
+/// Has the centre derive a new code, so that the person's slips show it too.
+async fn renew_slip(
+    path: &Path,
+    record: &CandidateRecord,
+    new_name: Option<&str>,
+    client: &Client,
+) -> Result<(), Failure> {
+    if path.exists() {
+        return Err(Failure::Usage(format!(
+            "{} exists; name a new file",
+            path.display()
+        )));
+    }
+    let candidate = record.candidate.number;
+    let code = client.call(RenewSlip { candidate }).await?.ok_or_else(|| {
+        Failure::Other(format!(
+            "candidate {candidate} has no slip yet; they get one with their first test"
+        ))
+    })?;
+    write_code(path, record, new_name, &code.0)
+}
+
+/// Writes an access code to `path`. The board's codes cannot be shown again, so save one before sending it.
+fn write_code(
+    path: &Path,
+    record: &CandidateRecord,
+    new_name: Option<&str>,
+    made: &str,
+) -> Result<(), Failure> {
     let number = record.candidate.number;
-    let made = access_code(rand::random());
     let application = record
         .registrations
         .iter()
@@ -143,14 +198,32 @@ fn new_code(path: &Path, record: &CandidateRecord, new_name: Option<&str>) -> Re
         number,
         application: application.unwrap_or_default(),
         name,
-        access_code: &made,
+        access_code: made,
     };
     write_codes_file(
         path,
         || access_codes::applicants_csv_of([code]),
         || access_codes::applicants_workbook_of([code]),
-    )?;
-    Ok(made)
+    )
+}
+
+/// Fetches what the flags' values are looked up in. An examiner reads no meanings, and a trainer no exams.
+async fn known(correction: &Correction, client: &Client) -> Result<Known, Failure> {
+    let is_plain = |(column, _): &(&str, &str)| ["name", "roll", "extra_minutes_per_hour"].contains(column);
+    if correction.fields().iter().all(is_plain) {
+        return Ok(Known::default());
+    }
+    if !client.call(GetCaller {}).await?.profile.roles.is_empty() {
+        return Known::fetch(client, correction.exam.as_slice()).await;
+    }
+    let mut known = Known {
+        districts: client.call(ListDistricts {}).await?,
+        ..Known::default()
+    };
+    if correction.sitting.is_some() {
+        known.exams = client.call(ListExams { recent: false }).await?;
+    }
+    Ok(known)
 }
 
 /// Builds the request for `correction`, and validates it with a dry run at the centre.
@@ -158,8 +231,8 @@ async fn checked(correction: &Correction, client: &Client) -> Result<CorrectRegi
     let (candidate, exam) = (correction.candidate, correction.exam.clone());
     let patch = application_file::patch_of(
         &correction.fields(),
-        &Known::fetch(client, exam.as_slice()).await?,
-        exam.as_deref(),
+        &known(correction, client).await?,
+        exam.as_deref().filter(|_| correction.sitting.is_some()),
     )
     .map_err(|errors| Failure::Input {
         message: format!("candidate {candidate} was not changed"),
@@ -169,6 +242,11 @@ async fn checked(correction: &Correction, client: &Client) -> Result<CorrectRegi
         exam,
         access_code: None,
         patch,
+        listed: ListedChange {
+            trainer: correction.trainer.clone(),
+            batch: correction.batch.clone(),
+            extra_time: correction.extra_time.clone(),
+        },
         dry_run: false,
     };
     let trial = registrations::Correction {

@@ -14,6 +14,7 @@ use protocol::{
 };
 use state::{State, Terms};
 
+use super::reader::is_tests_person;
 use crate::query::{halls, shortfalls};
 
 /// How long after a sitting closes an attempt is still offered for reopening. After that the candidates have left the
@@ -64,7 +65,16 @@ fn sittings(state: &State, id: CandidateId) -> Vec<&Sitting> {
     };
     let is_theirs =
         |sitting: &&Sitting| begun.contains(&sitting.id) || is_meant(sitting) || may_have_begun(sitting);
-    let mut sittings: Vec<&Sitting> = state.sittings().filter(is_theirs).collect();
+    // Tests are many, and their people are in no roster.
+    let mut sittings: Vec<&Sitting> = if is_tests_person(state, id) {
+        let all = state
+            .exams_of(id)
+            .iter()
+            .flat_map(|exam| state.sittings_in(Some(*exam)));
+        all.filter(is_theirs).collect()
+    } else {
+        state.sittings().filter(is_theirs).collect()
+    };
     sittings.sort_by_key(|sitting| terms(state, id, sitting).opens());
     sittings
 }

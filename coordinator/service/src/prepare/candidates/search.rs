@@ -84,9 +84,16 @@ impl Search {
         worst
     }
 
-    /// Returns [`Rank::Roll`] if the search text equals `roll`, which is a roll number or an application number.
+    /// Returns [`Rank::Roll`] if the search text equals `roll`, which is a roll number, an ID or an application number.
     pub(super) fn rank_roll(&self, roll: &str) -> Option<Rank> {
-        (!self.roll.is_empty() && self.roll == plain(roll)).then_some(Rank::Roll)
+        // This runs for everybody, so the usual case allocates nothing.
+        let is_same = if roll.is_ascii() {
+            let signs = roll.bytes().filter(u8::is_ascii_alphanumeric);
+            signs.map(|sign| sign.to_ascii_lowercase()).eq(self.roll.bytes())
+        } else {
+            self.roll == plain(roll)
+        };
+        (is_same && !self.roll.is_empty()).then_some(Rank::Roll)
     }
 
     fn sounds_like(&self, name: &str, key: &str) -> bool {

@@ -1,50 +1,80 @@
 //! Corrects one candidate's registration. It is checked like an import with one entry, in each exam that the correction
 //! applies to.
 
+pub(crate) mod member;
+mod student;
+
 use exams::{Patch, Registration};
-use ops_api::prepare::registrations::{CorrectRegistration, Corrected, Correction, RegistrationEntry};
+use ops_api::{
+    prepare::registrations::{CorrectRegistration, Corrected, Correction, RegistrationEntry},
+    programmes::people::ListedChange,
+};
 use protocol::{exam::ExamId, ids::CandidateId, time::Instant};
-use state::{Rejection, State, exam::Exam, examiners::ExaminerId};
+use state::{
+    Rejection, State,
+    exam::{Entry, Exam},
+    programme_lists::ExtraTime,
+};
 
 use super::{
     checker::{Accepted, Checker},
     current_exams,
-    listed_people::check_fields,
     problems::{Inspector, is_venue_unknown},
     registrations::correct,
 };
-use crate::{Caller, Handler, Remedy, Service, ServiceError, lookup, prepare::namesakes::Matcher};
+use crate::{
+    Caller, Handler, Remedy, Service, ServiceError, lookup,
+    prepare::{candidates::reader::is_tests_person, namesakes::Matcher},
+};
 
 impl Handler for CorrectRegistration {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let (id, asked) = (self.candidate, self.body);
-        if let Some(examiner) = caller.examiner() {
-            service
-                .centre
-                .read(|state| check_examiner(state, examiner, &asked))?;
+        let (is_member, is_of_tests) = service.centre.read(|state| {
+            (
+                state.programme_of_number(id).is_some(),
+                is_tests_person(state, id),
+            )
+        });
+        if is_member {
+            return Box::pin(member::correct(&service, &caller, id, asked)).await;
         }
-        Box::pin(correct_in_exams(service, caller, id, asked)).await
+        if is_of_tests || caller.examiner().is_some() {
+            return Box::pin(student::correct(&service, &caller, id, asked)).await;
+        }
+        if asked.listed != ListedChange::default() {
+            return Err(ServiceError::bad_request(
+                "this candidate is on no list of a test or a programme; give a sitting, or extra minutes for each hour",
+            ));
+        }
+        let exams = exams(&service, &caller, id, &asked)?.into_iter();
+        let patches = exams.map(|exam| (exam, asked.patch.clone())).collect();
+        let (corrected, entries) =
+            Box::pin(check(&service, id, patches, asked.access_code.as_deref())).await?;
+        for (exam, entry) in entries.into_iter().filter(|_| !asked.dry_run) {
+            correct(&service, &caller, exam, entry).await?;
+        }
+        Ok(corrected)
     }
 }
 
-/// Makes a correction. The caller has checked that an examiner may change these fields.
-pub(super) async fn correct_in_exams(
-    service: Service,
-    caller: Caller,
+/// Checks a patch in each exam. Returns what would change, and the entries to write.
+async fn check(
+    service: &Service,
     id: CandidateId,
-    asked: Correction,
-) -> Result<Corrected, ServiceError> {
+    patches: Vec<(Exam, Patch)>,
+    access_code: Option<&str>,
+) -> Result<(Corrected, Vec<(ExamId, Entry)>), ServiceError> {
     let (mut corrected, mut entries) = (Corrected::default(), Vec::new());
-    check_fields(&caller, &asked.patch)?;
-    for exam in exams(&service, &caller, id, &asked)? {
+    for (exam, patch) in patches {
         let entry = RegistrationEntry {
             number: Some(id),
-            access_code: asked.access_code.clone(),
-            patch: asked.patch.clone(),
+            access_code: access_code.map(str::to_owned),
+            patch,
         };
         let checked = service.centre.read(|state| {
             let checked = Checker::new(state, &exam, service.now()).check_correction(entry);
-            checked.map(|one| one.matched(state, &Matcher::new(&service, state, exam.id())))
+            checked.map(|one| one.matched(state, &Matcher::new(service, state, exam.id())))
         });
         let mut matches: Vec<_> = checked.iter().flat_map(Accepted::warnings).collect();
         matches.retain(|line| !corrected.warnings.contains(line));
@@ -63,14 +93,14 @@ pub(super) async fn correct_in_exams(
                 "candidate {holder} of exam {of} has {seat} at that time, extra time counted; give another seat{free}"
             )));
         }
-        if asked.patch.venue.is_some() && service.centre.read(|state| is_venue_unknown(state, &new)) {
+        if entry.patch.venue.is_some() && service.centre.read(|state| is_venue_unknown(state, &new)) {
             let message = format!(
                 "their district has no exam centre {}; check its name and the district, or import it",
                 new.seat.hall.centre
             );
             return Err(ServiceError::not_found(message).remedy(Remedy::ListVenues));
         }
-        let inspector = Inspector::new(&service, &exam).await?;
+        let inspector = Inspector::new(service, &exam).await?;
         let problems = service.centre.read(|state| inspector.problems(state, id, &new));
         corrected.warnings.extend(
             problems
@@ -91,38 +121,36 @@ pub(super) async fn correct_in_exams(
         corrected.changes.push((exam.name.clone(), checked.changes));
         entries.push((exam.id(), entry));
     }
-    if !asked.dry_run {
-        for (exam, entry) in entries {
-            correct(&service, &caller, exam, entry).await?;
-        }
-    }
-    Ok(corrected)
+    Ok((corrected, entries))
 }
 
-/// Limits an examiner to the fields of a class list, in one test of her own. The warnings about a seat or an exam centre
-/// would tell her of the board's candidates.
-fn check_examiner(state: &State, examiner: ExaminerId, asked: &Correction) -> Result<(), ServiceError> {
-    let patch = &asked.patch;
-    let allowed = Patch {
-        name: patch.name.clone(),
-        roll: patch.roll.clone(),
-        sitting: patch.sitting,
-        extra_permille: patch.extra_permille,
-        ..Patch::default()
+/// Reads the extra time that a correction gives as a list's cell.
+fn extra_time(asked: &Correction) -> Result<Option<ExtraTime>, ServiceError> {
+    let read = |cell: &str| {
+        lists::class_file::extra_time("Extra time", cell).ok_or_else(|| {
+            ServiceError::bad_request(
+                "write the extra time as minutes, such as 20, or as a share, such as 25%",
+            )
+        })
     };
-    if *patch != allowed || asked.access_code.is_some() {
-        return Err(ServiceError::bad_request(
-            "an examiner can change only a name, a roll number, a batch and extra time",
-        ));
+    let given = asked.listed.extra_time.as_deref().map(read).transpose()?;
+    Ok(given.map(|time| match time {
+        (Some(minutes @ 1..), _) => ExtraTime::Minutes(minutes),
+        (_, Some(share @ 1..)) => ExtraTime::Permille(share),
+        _ => ExtraTime::None,
+    }))
+}
+
+/// Returns the exam that a correction names, which must have the candidate.
+fn named_exam(state: &State, caller: &Caller, id: CandidateId, name: &str) -> Result<Exam, ServiceError> {
+    let exam = lookup::own_exam_in(state, caller, name)?;
+    match state.registered(exam.id(), id) {
+        Some(_) => Ok(exam.clone()),
+        None => Err(ServiceError::not_found(format!(
+            "exam {} has no candidate {id}; import a list with them first",
+            exam.name
+        ))),
     }
-    let exam = asked.exam.as_deref().and_then(|name| state.exam_named(name).ok());
-    if !exam.is_some_and(|exam| state.runs_test(examiner, exam.id())) {
-        return Err(ServiceError::not_found("name one of your tests as the exam").remedy(Remedy::ListExams));
-    }
-    let foreign = patch
-        .sitting
-        .filter(|sitting| !state.runs_sitting(examiner, *sitting));
-    foreign.map_or(Ok(()), |sitting| Err(lookup::unknown_sitting(sitting)))
 }
 
 /// Returns a hint such as `, such as 38 or 39` with the hall's highest free seat numbers, where its spare computers
@@ -155,7 +183,7 @@ fn free_seats(state: &State, key: (ExamId, CandidateId), one: &Registration, now
     }
 }
 
-/// Returns the exams that a correction applies to. An examiner corrects only her own tests.
+/// Returns the board's exams that a correction applies to.
 fn exams(
     service: &Service,
     caller: &Caller,
@@ -165,18 +193,9 @@ fn exams(
     let patch = &asked.patch;
     service.centre.read(|state| {
         if let Some(name) = &asked.exam {
-            let exam = lookup::own_exam_in(state, caller, name)?;
-            let lacks = || ServiceError::not_found(format!("exam {} has no candidate {id}; import a list with them first", exam.name));
-            return state.registered(exam.id(), id).map(|_| vec![exam.clone()]).ok_or_else(lacks);
+            return Ok(vec![named_exam(state, caller, id, name)?]);
         }
-        let is_own = |exam: &ExamId| caller.examiner().is_none_or(|own| state.runs_test(own, *exam));
         let mut current = current_exams(state, id, service.now())?;
-        current.retain(is_own);
-        // A new access code is allowed even when all exams are over, because the code still opens the candidate's
-        // records on the portal.
-        if current.is_empty() && asked.access_code.is_some() && *patch == Patch::default() {
-            current.extend(state.exams_of(id).iter().copied().rfind(is_own));
-        }
         if current.iter().any(|exam| state.entrant(Some(*exam), id).is_some_and(|one| !one.is_removed)) {
             current.retain(|exam| state.entrant(Some(*exam), id).is_some_and(|one| !one.is_removed));
         }

@@ -30,8 +30,8 @@ pub(super) struct Registration<'a> {
 
 #[derive(Template)]
 #[template(path = "prepare/candidates/corrected.html")]
-struct DetailsPreview {
-    corrected: Corrected,
+pub(super) struct DetailsPreview {
+    pub(super) corrected: Corrected,
 }
 
 impl<'a> Registration<'a> {
@@ -137,9 +137,9 @@ pub(super) async fn correct(cx: &Context, candidate: CandidateId) -> PageResult 
     for (exam, patch) in patches {
         let body = Correction {
             exam: Some(exam),
-            access_code: None,
             patch,
             dry_run,
+            ..Correction::default()
         };
         let one = cx.call(CorrectRegistration { candidate, body }).await?;
         corrected

@@ -1,0 +1,143 @@
+//! Describes somebody in an examiner's tests or on a programme's list: their tests with their marks, and what the caller
+//! may change.
+
+use std::cmp::Reverse;
+
+use ops_api::{
+    Permission,
+    prepare::candidates::{CandidateRecord, ExamStatus},
+    programmes::people::{PERSON_TESTS_MAX, Person, PersonsCertificate, PersonsField, PersonsTest},
+};
+use protocol::{exam::ExamId, ids::CandidateId};
+use state::{State, completions::Validity, examiners::ExaminerId, programme_lists::ExtraTime};
+
+use super::reader::Reader;
+use crate::{
+    Caller, Service, ServiceError,
+    programmes::standings::{self, Source, Standing},
+};
+
+/// Returns what `record` lacks about a test's person. Blocks the thread.
+pub(super) fn describe(
+    service: &Service,
+    caller: &Caller,
+    record: &CandidateRecord,
+) -> Result<Person, ServiceError> {
+    let id = record.candidate.number;
+    let (mut person, mut tests) = service
+        .centre
+        .read(|state| (details(state, caller, id), tests(state, record)));
+    tests.sort_by_key(|test| Reverse(test.opens));
+    person.older_tests = tests.len().saturating_sub(PERSON_TESTS_MAX) as u64;
+    for mut test in tests.into_iter().take(PERSON_TESTS_MAX) {
+        match standings::in_test(service, ExamId::of(&test.exam), Source::Present)?.remove(&id) {
+            // They were taken out of this test before they began it.
+            None => continue,
+            Some(Standing::Marks(marks)) => (test.status, test.marks) = (ExamStatus::HandedIn, Some(marks)),
+            Some(Standing::HeldBack) => test.is_held_back = true,
+            Some(Standing::Absent) if test.status != ExamStatus::Cancelled => {
+                test.status = ExamStatus::Absent
+            }
+            Some(Standing::Absent | Standing::Awaited) => {}
+        }
+        person.tests.push(test);
+    }
+    Ok(person)
+}
+
+/// Lists the person's tests without marks, the last registered first.
+fn tests(state: &State, record: &CandidateRecord) -> Vec<PersonsTest> {
+    let all = record.registrations.iter().rev().map(|row| {
+        let mut own = record
+            .exams
+            .iter()
+            .filter(|one| one.exam.as_ref() == Some(&row.exam));
+        let (sat, place) = (own.next_back(), state.round_test(ExamId::of(&row.exam)));
+        let round = place.zip(state.programme_of(ExamId::of(&row.exam)));
+        let round = round.and_then(|(place, programme)| state.round(programme, place.round));
+        let status = match sat {
+            Some(one) if one.deadline.is_some() => one.status,
+            _ if round.is_some_and(|round| round.is_cancelled) => ExamStatus::Cancelled,
+            Some(one) => one.status,
+            None => ExamStatus::NotBegun,
+        };
+        PersonsTest {
+            exam: row.exam.clone(),
+            title: round.map_or(&row.title, |round| &round.title).clone(),
+            round: place.map(|place| place.round.to_string()),
+            sitting: sat.map(|one| one.sitting),
+            opens: sat.map(|one| one.opens),
+            status,
+            marks: None,
+            is_held_back: false,
+        }
+    });
+    all.collect()
+}
+
+fn details(state: &State, caller: &Caller, id: CandidateId) -> Person {
+    use PersonsField::{ExtraTime, Group, Name};
+    let reader = Reader::new(caller);
+    let may_change = caller.examiner().is_some() || caller.has(Permission::Manage);
+    let present = reader.entrants(state, id).find(|one| !one.is_removed);
+    let slip_of = present.and_then(|one| state.exam(one.group.exam()?));
+    let slip_of = slip_of.filter(|_| may_change).map(|exam| exam.name.clone());
+    let mut person = Person {
+        can_renew_slip: slip_of.is_some()
+            && caller.trainer().is_none()
+            && caller.examiner().is_none_or(|own| state.issues_slip(own, id)),
+        slip_of,
+        changeable: vec![Name, ExtraTime],
+        ..Person::default()
+    };
+    if let Some((programme, member)) = reader.member(state, id) {
+        person.programme = state.programme(programme).map(|one| one.title.clone());
+        person.columns.clone_from(&member.row.columns);
+        person.extra_time = member.extra_time.to_string();
+        person.certificate = certificate(state, programme, id);
+        if member.is_removed {
+            person.changeable.clear();
+        } else if caller.trainer().is_some() {
+            person.changeable = vec![ExtraTime];
+        } else if may_change {
+            person.changeable.push(Group);
+            offer_groups(state, programme, &mut person);
+        }
+    } else if let Some(exam) = super::shown(state, &reader, id).and_then(|one| one.group.exam()) {
+        person.columns = state.list_row(exam, id).map_or_default(|row| row.columns.clone());
+        person.extra_time = extra_time(state, exam, id).unwrap_or_default().to_string();
+    }
+    person.changeable.retain(|_| may_change);
+    person
+}
+
+fn offer_groups(state: &State, programme: ExaminerId, person: &mut Person) {
+    let trainers = state.trainers(programme);
+    person.trainers = trainers.map(|one| state.examiner_name(one).to_owned()).collect();
+    person.trainers.sort_by_cached_key(|name| name.to_lowercase());
+    let account = state.examiner(programme);
+    let own = state
+        .districts()
+        .filter(|(id, _)| account.is_some_and(|one| one.profile.examines_in(*id)));
+    person.districts = own.map(|(id, row)| (id.0, row.name.clone())).collect();
+}
+
+/// Returns somebody's extra time in an examiner's test, in the minutes that their slip shows.
+fn extra_time(state: &State, exam: ExamId, id: CandidateId) -> Option<ExtraTime> {
+    let permille = state.registered(exam, id)?.registration.extra_permille;
+    let duration_ms = state.sittings_in(Some(exam)).next()?.duration_ms;
+    let minutes = u64::from(duration_ms) * u64::from(permille) / 60_000_000;
+    (minutes > 0).then_some(ExtraTime::Minutes(minutes as u16))
+}
+
+fn certificate(state: &State, programme: ExaminerId, id: CandidateId) -> Option<PersonsCertificate> {
+    let own = state.completion(programme, id)?;
+    Some(PersonsCertificate {
+        title: state.certificates(programme)?.rule.title.clone(),
+        issued_at: own.issued_at.0,
+        withdrawn_at: match own.validity {
+            Validity::Withdrawn(at) => Some(at.0),
+            Validity::Valid | Validity::Unearned => None,
+        },
+    })
+}

@@ -45,9 +45,12 @@ impl Context {
         self.caller.may_call(O::SPEC)
     }
 
-    /// Like [`Self::may`], for something that an examiner may do in her own test too.
+    /// Like [`Self::may`], for something that an examiner may do in her own test too. A trainer reads and marks, but
+    /// decides nothing and sees no paper.
     pub(crate) fn may_as_owner(&self, permission: Permission) -> bool {
-        self.is_examiner() || self.may(permission)
+        use Permission::{Content, Manage, Officers, Scoring};
+        let is_withheld = self.is_trainer() && matches!(permission, Content | Manage | Officers | Scoring);
+        (self.is_examiner() && !is_withheld) || self.may(permission)
     }
 
     pub(crate) fn is_examiner(&self) -> bool {
@@ -62,6 +65,10 @@ impl Context {
     /// Returns the short name of the programme for which a manager or trainer acts on this page.
     pub(crate) fn programme(&self) -> Option<&str> {
         self.caller.programme()
+    }
+
+    pub(crate) fn work(&self) -> service::Work {
+        self.service.work_of(&self.caller)
     }
 
     pub(crate) fn is_signed_in(&self) -> bool {

@@ -174,6 +174,8 @@ impl Site {
             texts::address(&caller);
             let body = read_body(&self.service, body, route.spec, self.read_timeout).await?;
             let form = Form::read(&mut head, body).await?;
+            // All calls of a page act for the programme that its address or its form names.
+            let caller = self.service.acting(&caller, &form.parameters())?;
             let reply = (route.handler)(Context::new(&self.service, caller.clone(), form)).await;
             self.respond(&head, caller, reply.or_else(layout::first_approval)?)
                 .await

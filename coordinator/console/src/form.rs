@@ -8,7 +8,10 @@ use axum::{
     http::{header, request::Parts},
 };
 use bytes::Bytes;
-use ops_api::{Parameter, access::accounts::Secret};
+use ops_api::{
+    Parameter, Parameters,
+    access::{accounts::Secret, named::Named},
+};
 use service::ServiceError;
 
 use crate::{format, texts::t};
@@ -23,6 +26,8 @@ pub(crate) struct Form {
     files: Vec<(String, Bytes)>,
     /// The name of the field that each of `files` came in.
     file_fields: Vec<String>,
+    /// The scheme and host of the page that posted the form.
+    origin: String,
     /// The raw body. It owns an upload's concurrency permit, which is thus held for as long as the form exists.
     _body: Bytes,
 }
@@ -64,12 +69,30 @@ impl Form {
                 }
             }
         }
+        let origin = head
+            .headers
+            .get(header::ORIGIN)
+            .and_then(|value| value.to_str().ok());
         Ok(Self {
+            origin: origin.unwrap_or_default().to_owned(),
             fields,
             files,
             file_fields,
             _body: body,
         })
+    }
+
+    /// Returns the fields that can name a programme, or something that it owns.
+    pub(crate) fn parameters(&self) -> Parameters {
+        let named = self
+            .fields
+            .iter()
+            .filter(|(name, _)| Named::by_parameter(name).is_some());
+        Parameters(named.cloned().collect())
+    }
+
+    pub(crate) fn origin(&self) -> &str {
+        &self.origin
     }
 
     fn raw(&self, name: &str) -> &str {

@@ -82,7 +82,7 @@ pub(crate) fn error_page(error: &ServiceError) -> PageResult {
 /// remedies that are for a terminal, or that belong in the form itself.
 fn remedy(error: &ServiceError) -> Option<(String, Text)> {
     Some(match error.remedy.as_ref()? {
-        Remedy::ListExams | Remedy::ListSittings if is_examiner() => ("/tests".into(), t("tests.see_yours")),
+        Remedy::ListExams | Remedy::ListSittings if is_examiner() => ("/".into(), t("tests.see_yours")),
         _ if is_examiner() => return None,
         Remedy::CheckStatus => ("/today".into(), t("layout.see_what_is_wrong")),
         Remedy::FindCandidate => ("/candidates".into(), t("layout.find_candidate")),

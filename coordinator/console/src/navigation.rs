@@ -4,6 +4,7 @@
 use std::collections::HashMap;
 
 use axum::{extract::Query, http::Uri};
+use service::Work;
 
 use crate::prelude::*;
 
@@ -11,6 +12,7 @@ const EXAMS: &str = "/exams";
 const TODAY: &str = "/today";
 const TESTS: &str = "/tests";
 const REPORT: &str = "/report";
+const PROGRAMMES: &str = "/programmes";
 const TERM: &str = "/term";
 
 /// A page's position in the console's navigation.
@@ -24,17 +26,25 @@ pub(crate) struct Position {
 /// Returns the menu entries that the caller may see, as pairs of path and label.
 pub(crate) fn menu(cx: &Context) -> Vec<(&'static str, Text)> {
     if cx.is_examiner() {
-        return vec![
+        let programmes = (PROGRAMMES, t("programmes.programmes"));
+        let own = vec![
             (TESTS, t("tests.tests")),
             ("/banks", t("tests.banks")),
             (TERM, t("common.marks")),
             (REPORT, t("report.report")),
         ];
+        return match cx.work() {
+            Work::Own => own,
+            Work::Both => own.into_iter().chain([programmes]).collect(),
+            Work::Programmes => vec![programmes, (TESTS, t("programmes.own_tests"))],
+            Work::Training => vec![programmes],
+        };
     }
     let all = [
         (Permission::Status, TODAY, t("layout.today")),
         (Permission::Overview, EXAMS, t("common.exams")),
         (Permission::Records, TESTS, t("tests.tests")),
+        (Permission::Records, PROGRAMMES, t("programmes.programmes")),
         (Permission::Candidates, REPORT, t("report.report")),
         (Permission::Candidates, "/candidates", t("common.candidates")),
         (Permission::Content, "/papers", t("common.papers")),
@@ -130,6 +140,7 @@ impl Position {
 /// Returns the menu entry for a path that names no known exam or sitting.
 fn section_of(cx: &Context, parts: &[&str]) -> String {
     match parts {
+        _ if cx.programme().is_some() => PROGRAMMES.into(),
         ["term", ..] if cx.is_examiner() => TERM.into(),
         ["banks" | "papers", ..] if cx.is_examiner() => "/banks".into(),
         ["banks", ..] => "/papers".into(),

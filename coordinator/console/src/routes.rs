@@ -44,6 +44,7 @@ pub(crate) fn all(site: &Site) -> Vec<Route> {
         a_programmes_list(),
         for_a_class(),
         for_examiners(),
+        the_programmes_charters(),
         before_the_day(),
         the_day_and_after(),
         the_halls(),
@@ -175,6 +176,20 @@ fn for_examiners() -> Vec<Route> {
         Post "/exams/{exam}/slips/code", prepare::slips::RenewSlip => slips::renew;
         Post "/exams/{exam}/slips/codes", prepare::slips::RenewSlips => slips::renew_all;
         Post "/exams/{exam}/slips/hall-code", exam_day::halls::ReplaceTestCode => slips::replace_hall_code;
+    }
+}
+
+fn the_programmes_charters() -> Vec<Route> {
+    use crate::pages::programmes::charter;
+    routes! {
+        Get "/programmes", programmes::charter::ListProgrammes => charter::list;
+        Post "/programmes", programmes::charter::AddProgramme => charter::add;
+        Get "/programmes/{programme}/settings", programmes::charter::ChangeProgramme => charter::settings;
+        Post "/programmes/{programme}/settings", programmes::charter::ChangeProgramme => charter::change;
+        Get "/programmes/{programme}/invitations", programmes::charter::GetProgramme => charter::invitations;
+        Post "/programmes/{programme}/invitations", programmes::charter::InviteTrainers => charter::invite;
+        Get "/programmes/{programme}/exposed-slips", programmes::charter::GetProgramme => charter::exposed;
+        Post "/programmes/{programme}/exposed-slips", programmes::charter::SettleSlips => charter::settle;
     }
 }
 

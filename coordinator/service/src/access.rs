@@ -4,7 +4,7 @@
 //! preconditions.
 
 pub(crate) mod accounts;
-mod acting;
+pub(crate) mod acting;
 pub(crate) mod acts;
 pub(crate) mod approvals;
 pub(crate) mod audit;

@@ -51,6 +51,7 @@ use state::{Command, Outcome, State};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 pub use self::{
+    access::acting::Work,
     access::authentication::{BrowserSession, Credentials, host_token},
     caller::Caller,
     close::endings::patience::TestSettings,

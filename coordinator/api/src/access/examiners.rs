@@ -172,6 +172,7 @@ pub const TRAINERS_OPERATIONS: &[&str] = &[
     crate::publish::class_marks::GetShownMarks::SPEC.name,
     crate::publish::class_marks::ShowMarks::SPEC.name,
     crate::publish::class_marks::GetMarkList::SPEC.name,
+    crate::publish::held_marks::ListHeldMarks::SPEC.name,
     crate::publish::reports::GetReport::SPEC.name,
     crate::publish::reports::ListReportChoices::SPEC.name,
     crate::programmes::marks::ExportRoundMarks::SPEC.name,

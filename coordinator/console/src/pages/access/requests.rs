@@ -117,6 +117,7 @@ pub(crate) async fn approve(cx: Context) -> PageResult {
             format!("/programmes/{}/certificates", preview.programme)
         }),
         ActKind::Links => "/portal".into(),
+        ActKind::Programme => crate::pages::programmes::charter::ADDRESS.into(),
         ActKind::Sharing => "/banks".into(),
         ActKind::NodeRemoval => "/machines".into(),
         ActKind::Dismissal if asked.exam.is_some() => in_exam("/cases"),

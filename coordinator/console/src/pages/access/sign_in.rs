@@ -7,7 +7,9 @@ use ops_api::{
         SignInForm, SignOut, SignedIn,
     },
     prepare::shares::ListDealings,
+    programmes::charter::ListProgrammes,
 };
+use service::Work;
 
 use crate::{navigation, prelude::*, reply::Page};
 
@@ -17,7 +19,11 @@ struct SignInPage;
 
 #[derive(Template)]
 #[template(path = "access/sign_in/activate.html")]
-struct ActivationPage;
+struct ActivationPage {
+    /// The link in a trainer's invitation fills these in.
+    account: String,
+    invitation: String,
+}
 
 /// The field that asks an officer for the code from their authenticator app.
 #[derive(Template)]
@@ -42,6 +48,11 @@ pub(crate) async fn home(cx: Context) -> PageResult {
     }
     if installation.key_unsaved && cx.may(Permission::Officers) {
         return Ok(Reply::Redirect("/one-pc"));
+    }
+    if matches!(cx.work(), Work::Programmes | Work::Training)
+        && let Some([only]) = cx.call_if_allowed(ListProgrammes {}).await.as_deref()
+    {
+        return Ok(Reply::Moved(format!("/programmes/{}", only.name)));
     }
     Ok(Reply::Redirect(
         navigation::menu(&cx).first().map_or("/me", |(path, _)| path),
@@ -87,8 +98,12 @@ pub(crate) async fn by_link(cx: Context) -> PageResult {
     )))
 }
 
-pub(crate) async fn activation(_: Context) -> PageResult {
-    Reply::page(t("sign_in.activate_your_account"), &ActivationPage)
+pub(crate) async fn activation(cx: Context) -> PageResult {
+    let [account, invitation] = ["account", "invitation"].map(|field| cx.form.text(field));
+    Reply::page(
+        t("sign_in.activate_your_account"),
+        &ActivationPage { account, invitation },
+    )
 }
 
 pub(crate) async fn activate(cx: Context) -> PageResult {

@@ -139,14 +139,18 @@ pub(crate) fn rules_in_words(exam: &ExamRow, rules: &results::Rules) -> String {
 
 /// Returns the tabs for the work after an exam is closed, as `(path segment, label)`. `open` is the current tab's
 /// segment. A class test gets a short list, unless `open` is not in that list.
-pub(crate) fn tabs(exam: &ExamRow, open: &str) -> Vec<(&'static str, Text)> {
+pub(crate) fn tabs(cx: &Context, exam: &ExamRow, open: &str) -> Vec<(&'static str, Text)> {
     let mut few = vec![
         ("ranking", t("common.marks")),
         ("marking", t("common.marking")),
         ("analysis", t("marking.analysis")),
         ("report", t("report.report")),
     ];
-    if crate::texts::is_examiner() {
+    if cx.is_trainer() {
+        few.retain(|(part, _)| *part != "analysis");
+        return few;
+    }
+    if cx.is_examiner() {
         few.push(("rules", t("results.rules")));
         return few;
     }

@@ -26,6 +26,7 @@ use crate::prelude::*;
 struct Slips<'a> {
     /// Whether this is an examiner's test, whose invigilator's code acts only on its own people.
     is_examiners: bool,
+    cx: &'a Context,
     exam: &'a ExamRow,
     sittings: Vec<SittingRow>,
     now: i64,
@@ -81,6 +82,7 @@ pub(crate) async fn page(cx: Context) -> PageResult {
         return Ok(Reply::Moved(format!("/exams/{}/cards", exam.name)));
     }
     let mut slips = Slips {
+        cx: &cx,
         is_examiners: crate::lookup::is_examiners(&cx, &exam.name).await,
         exam,
         sittings: exam.joined_sittings(),

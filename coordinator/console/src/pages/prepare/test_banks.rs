@@ -21,6 +21,8 @@ struct Page {
     banks: Vec<BankRow>,
     may_share: bool,
     holds_tests: bool,
+    /// The short name of the programme whose banks these are.
+    programme: Option<String>,
 }
 
 /// Whether the caller has tests and banks of her own.
@@ -30,10 +32,16 @@ fn holds_tests(cx: &Context) -> bool {
 
 pub(crate) async fn list(cx: Context) -> PageResult {
     let holds_tests = holds_tests(&cx);
+    let programme: Option<String> = cx.form.get("programme")?;
     let page = Page {
-        banks: cx.call(ListBanks { programme: None }).await?,
+        banks: cx
+            .call(ListBanks {
+                programme: programme.clone(),
+            })
+            .await?,
         may_share: cx.may_call::<UnshareBank>() && (!holds_tests || cx.has_examiners()),
         holds_tests,
+        programme,
     };
     Reply::page(page.title(), &page)
 }

@@ -134,11 +134,12 @@ pub(crate) async fn page(cx: &Context, exam: &ExamRow) -> PageResult {
             String::new()
         },
         shown,
-        explanations: cx
-            .call(ListExplanations {
-                exam: exam.name.clone(),
-            })
-            .await?,
+        explanations: if cx.is_trainer() {
+            Vec::new()
+        } else {
+            let exam = exam.name.clone();
+            cx.call(ListExplanations { exam }).await?
+        },
         address: cx.call_if_allowed(GetLan {}).await.and_then(|lan| lan.address),
     };
     Reply::page(format!("{}: {}", t("common.marks"), exam.title), &marks)

@@ -19,6 +19,10 @@ impl Handler for GetMarkedQuestion {
         if !caller.has(ops_api::Permission::Content) {
             crate::verdicts::require_exam_over(&service, [sitting].into()).await?;
         }
+        // Other groups may sit the same questions later, so a trainer reads only those that she marks.
+        if caller.trainer().is_some() && super::by_hand(&service, sitting).await?.item(no).is_none() {
+            return Err(not_by_hand(sitting, no));
+        }
         let paper = service.centre.read(|state| Some(state.sitting(sitting)?.paper));
         let paper = paper.ok_or_else(|| unknown_sitting(sitting))?;
         if !service.centre.read(|state| state.is_released(paper)) {

@@ -25,12 +25,18 @@ impl Batch<'_> {
     /// A test's paper is replaced on the test's own page, and its release is always scheduled, so it is never replanned.
     fn changes(&self) -> [(bool, &'static str, Text); 6] {
         super::changes(|action| {
-            self.detail.can(action) && !matches!(action, SittingAction::Paper | SittingAction::Replan)
+            let is_offered = match action {
+                SittingAction::MoreTime | SittingAction::StartLate => true,
+                SittingAction::Paper | SittingAction::Replan => false,
+                _ => !self.cx.is_trainer(),
+            };
+            is_offered && self.detail.can(action)
         })
     }
 
     fn can_change(&self) -> bool {
-        self.cx.may_as_owner(Permission::Officers) && self.changes().iter().any(|(can, ..)| *can)
+        (self.cx.is_trainer() || self.cx.may_as_owner(Permission::Officers))
+            && self.changes().iter().any(|(can, ..)| *can)
     }
 }
 

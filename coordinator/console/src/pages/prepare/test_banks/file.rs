@@ -79,6 +79,7 @@ pub(crate) async fn save(cx: Context) -> PageResult {
     let mut preview = None;
     if found.is_whole {
         let asked = SaveBank {
+            programme: form.get("programme")?,
             bank: form.get("bank")?,
             share: is_shared,
             ..request(form, upload)?

@@ -16,6 +16,8 @@ struct Page {
     row: BankRow,
     number: u32,
     holds_tests: bool,
+    /// The short name of the programme for which the bank is read.
+    programme: Option<String>,
     may_unshare: bool,
     /// How many questions no test has had, among those that a draw can take.
     unused: usize,
@@ -88,6 +90,7 @@ pub(crate) async fn page(cx: Context) -> PageResult {
     let page = Page {
         number,
         holds_tests: super::holds_tests(&cx),
+        programme: cx.programme().map(str::to_owned),
         may_unshare: row.is_shared && cx.may_call::<UnshareBank>(),
         unused: count(|one| one.tests == 0 && one.left_out.is_none()),
         corrected: count(|one| one.file_key.is_some()),

@@ -27,18 +27,21 @@ pub(crate) struct Position {
 pub(crate) fn menu(cx: &Context) -> Vec<(&'static str, Text)> {
     if cx.is_examiner() {
         let programmes = (PROGRAMMES, t("programmes.programmes"));
+        let people = ("/candidates", t("common.people"));
         let own = vec![
             (TESTS, t("tests.tests")),
             ("/banks", t("tests.banks")),
             (TERM, t("common.marks")),
             (REPORT, t("report.report")),
         ];
-        return match cx.work() {
+        let mut all = match cx.work() {
             Work::Own => own,
             Work::Both => own.into_iter().chain([programmes]).collect(),
             Work::Programmes => vec![programmes, (TESTS, t("programmes.own_tests"))],
             Work::Training => vec![programmes],
         };
+        all.push(people);
+        return all;
     }
     let all = [
         (Permission::Status, TODAY, t("layout.today")),

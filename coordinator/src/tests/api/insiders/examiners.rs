@@ -11,6 +11,7 @@ mod halls;
 mod mark_list;
 mod marks;
 mod own_banks;
+mod people;
 mod reports;
 mod rulings;
 mod samples;

@@ -1,7 +1,6 @@
 //! What programmes add to the wall around tests. That wall treats a manager or a trainer as the programme itself, and
 //! this module then narrows what a trainer may do, and keeps a programme's account and tests in their place.
 
-use exams::Patch;
 use protocol::{exam::ExamId, sitting::Sitting};
 
 use super::{Duty, ExaminerId};
@@ -14,7 +13,12 @@ use crate::{
         rejection::Rejection,
     },
     state::State,
-    subjects::{exam::ExamCommand, examiners::ExaminerCommand, shown_marks::ShownMarksCommand},
+    subjects::{
+        exam::ExamCommand,
+        examiners::ExaminerCommand,
+        programme_lists::{ListCommand, Member},
+        shown_marks::ShownMarksCommand,
+    },
 };
 
 /// An examiner who issues a command.
@@ -110,15 +114,14 @@ impl State {
             | Command::NoteHallSheets(_)
             | Command::Subject(SubjectCommand::Access(_)) => true,
             Command::AssignMarks { sitting, .. } => trains(*sitting),
-            Command::Subject(SubjectCommand::Exam(ExamCommand::Correct(exam, entry))) => {
-                let extra_time = Patch {
-                    extra_permille: entry.patch.extra_permille,
-                    ..Patch::default()
-                };
-                self.trains(trainer, *exam)
-                    && self.registered(*exam, entry.id).is_some()
-                    && entry.code_hash.is_none()
-                    && entry.patch == extra_time
+            Command::Subject(SubjectCommand::ProgrammeLists(ListCommand::Change(programme, id, new))) => {
+                self.member(*programme, *id).is_some_and(|held| {
+                    let allowed = Member {
+                        extra_time: new.extra_time,
+                        ..held.clone()
+                    };
+                    held.group.trainer == Some(trainer) && !held.is_removed && **new == allowed
+                })
             }
             Command::Decide { act, .. } => match act {
                 Act::ChangeSitting(asked) => {

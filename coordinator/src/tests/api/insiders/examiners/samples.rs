@@ -58,7 +58,7 @@ pub(super) fn requests(spec: Spec, own: &Target, named: &Target) -> Vec<Request>
 fn stage(operation: &str) -> Stage {
     match operation {
         "AddLatecomers" | "ChangeSitting" | "CorrectRegistration" | "CountBank" | "DrawPapers" | "ExportPaper"
-        | "FindTest" | "GetCaller" | "GetExam" | "GetInstallation" | "GetLan" | "HideExam" | "ImportPaper"
+        | "FindCandidates" | "GetCandidate" | "FindTest" | "GetCaller" | "GetExam" | "GetInstallation" | "GetLan" | "HideExam" | "ImportPaper"
         | "ListBanks" | "ListDistricts" | "ListExams" | "ListPapers" | "ListSittings" | "ListSlips" | "ListTests"
         | "PreviewChange" | "PreviewDraw" | "RegisterAgain" | "RegisterNames" | "RenewSlip" | "RenewSlips"
         | "ReplacePaper" | "SetColleagues" | "SetTestOptions" | "StartNow" => Stage::Planned,
@@ -81,6 +81,7 @@ fn queries(operation: &str) -> &'static [&'static str] {
     match operation {
         "CountBank" => &["?sources={spare}"],
         "CreateTestFromFile" => &["?confirmed=true"],
+        "FindCandidates" => &["?text={candidate}"],
         "FindTest" => &["?exam={exam}", "?sitting={sitting}", "?paper={paper}"],
         "GetReport" => &["", "?exams={exam}&groups=person"],
         "GetScript" => &["?marker=WHO", "?marker=WHO&candidate={candidate}"],

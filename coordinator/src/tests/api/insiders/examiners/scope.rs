@@ -71,7 +71,7 @@ async fn each_list_has_only_its_callers_side_and_only_officers_and_auditors_open
         assert_eq!(list(who, "papers", "paper").await, ["1v1"]);
         assert_eq!(list(who, "sittings", "title").await, [""; 0]);
     }
-    let found = board.get("asha", "candidates/search?text=Gita").await;
+    let found = board.get("clerk", "candidates/search?text=Gita").await;
     assert_eq!(found.unwrap()["total"], 0);
 
     let tests = async |who: &str| board.get(who, "tests").await.unwrap()["tests"].take();

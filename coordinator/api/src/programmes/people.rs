@@ -4,6 +4,7 @@ use protocol::ids::SittingId;
 use results::OutOf;
 use serde::{Deserialize, Serialize};
 
+use super::certificates::CertificateHolder;
 use crate::prepare::candidates::ExamStatus;
 
 /// The maximum number of tests in a [`Person`].
@@ -24,7 +25,7 @@ pub struct Person {
     /// The number of older tests that are left out.
     pub older_tests: u64,
     /// Their certificate of completion, if they have one.
-    pub certificate: Option<PersonsCertificate>,
+    pub certificate: Option<CertificateHolder>,
     /// The name of the test with whose slips the caller can print theirs. Null before their first test.
     pub slip_of: Option<String>,
     /// Whether the caller may give them a new access code.
@@ -70,18 +71,6 @@ pub struct PersonsTest {
     pub marks: Option<OutOf>,
     /// Whether their marks are held back until somebody decides.
     pub is_held_back: bool,
-}
-
-/// A certificate of completion, without its check code.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-pub struct PersonsCertificate {
-    /// The title that it bears.
-    pub title: String,
-    /// When it was issued.
-    pub issued_at: i64,
-    /// When it was withdrawn. Null while it is valid.
-    pub withdrawn_at: Option<i64>,
 }
 
 /// Changes that only a test's people have. A field that is null keeps its value.

@@ -16,8 +16,8 @@ pub(super) fn describe(row: &CandidateRow, person: &Person) -> String {
         "examiner"
     };
     let certificate = person.certificate.as_ref().map(|one| match one.withdrawn_at {
-        Some(at) => format!("{}, WITHDRAWN {}", one.title, times::shown(at)),
-        None => format!("{}, issued {}", one.title, times::shown(one.issued_at)),
+        Some(at) => format!("{}, WITHDRAWN {}", one.number, times::shown(at)),
+        None => format!("{}, issued {}", one.number, times::shown(one.issued_at)),
     });
     let fields = [
         (owner, row.owner.clone()),

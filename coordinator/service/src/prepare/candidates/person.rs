@@ -6,15 +6,18 @@ use std::cmp::Reverse;
 use ops_api::{
     Permission,
     prepare::candidates::{CandidateRecord, ExamStatus},
-    programmes::people::{PERSON_TESTS_MAX, Person, PersonsCertificate, PersonsField, PersonsTest},
+    programmes::people::{PERSON_TESTS_MAX, Person, PersonsField, PersonsTest},
 };
 use protocol::{exam::ExamId, ids::CandidateId};
-use state::{State, completions::Validity, examiners::ExaminerId, programme_lists::ExtraTime};
+use state::{State, examiners::ExaminerId, programme_lists::ExtraTime};
 
 use super::reader::Reader;
 use crate::{
     Caller, Service, ServiceError,
-    programmes::standings::{self, Source, Standing},
+    programmes::{
+        certificates,
+        standings::{self, Source, Standing},
+    },
 };
 
 /// Returns what `record` lacks about a test's person. Blocks the thread.
@@ -26,7 +29,7 @@ pub(super) fn describe(
     let id = record.candidate.number;
     let (mut person, mut tests) = service
         .centre
-        .read(|state| (details(state, caller, id), tests(state, record)));
+        .read(|state| (details(service, state, caller, id), tests(state, record)));
     tests.sort_by_key(|test| Reverse(test.opens));
     person.older_tests = tests.len().saturating_sub(PERSON_TESTS_MAX) as u64;
     for mut test in tests.into_iter().take(PERSON_TESTS_MAX) {
@@ -75,7 +78,7 @@ fn tests(state: &State, record: &CandidateRecord) -> Vec<PersonsTest> {
     all.collect()
 }
 
-fn details(state: &State, caller: &Caller, id: CandidateId) -> Person {
+fn details(service: &Service, state: &State, caller: &Caller, id: CandidateId) -> Person {
     use PersonsField::{ExtraTime, Group, Name};
     let reader = Reader::new(caller);
     let may_change = caller.examiner().is_some() || caller.has(Permission::Manage);
@@ -94,7 +97,7 @@ fn details(state: &State, caller: &Caller, id: CandidateId) -> Person {
         person.programme = state.programme(programme).map(|one| one.title.clone());
         person.columns.clone_from(&member.row.columns);
         person.extra_time = member.extra_time.to_string();
-        person.certificate = certificate(state, programme, id);
+        person.certificate = certificates::of_person(service, state, programme, id);
         if member.is_removed {
             person.changeable.clear();
         } else if caller.trainer().is_some() {
@@ -128,16 +131,4 @@ fn extra_time(state: &State, exam: ExamId, id: CandidateId) -> Option<ExtraTime>
     let duration_ms = state.sittings_in(Some(exam)).next()?.duration_ms;
     let minutes = u64::from(duration_ms) * u64::from(permille) / 60_000_000;
     (minutes > 0).then_some(ExtraTime::Minutes(minutes as u16))
-}
-
-fn certificate(state: &State, programme: ExaminerId, id: CandidateId) -> Option<PersonsCertificate> {
-    let own = state.completion(programme, id)?;
-    Some(PersonsCertificate {
-        title: state.certificates(programme)?.rule.title.clone(),
-        issued_at: own.issued_at.0,
-        withdrawn_at: match own.validity {
-            Validity::Withdrawn(at) => Some(at.0),
-            Validity::Valid | Validity::Unearned => None,
-        },
-    })
 }

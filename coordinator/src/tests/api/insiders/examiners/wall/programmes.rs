@@ -1,0 +1,275 @@
+//! Every operation and every address of the console, called by a programme's manager and trainer, by its other trainer,
+//! and by the manager of another programme.
+
+use std::{collections::BTreeSet, net::TcpListener};
+
+use ops_api::{
+    Method, Permission, Spec,
+    access::examiners::{NOT_FOR_PROGRAMMES, OPERATIONS, TRAINERS_OPERATIONS},
+    operations::specs,
+};
+use serde_json::json;
+
+use super::{TITLE, console_routes, deeds, intrude, leak, visit};
+use crate::{
+    harness::Cluster,
+    tests::api::insiders::{
+        board::{Board, PAPER, RIGHT, WRONG},
+        examiners::{
+            Held, QUIZ,
+            samples::{OWN_ACCOUNT, Request, requests},
+            targets::{Stage, Target},
+        },
+        programmes::{FLN, MEERA},
+    },
+};
+
+/// The trainer whose tests the requests name.
+const TARA: &str = "tara";
+/// Another trainer of the same programme.
+const UMA: &str = "uma";
+/// The manager of another programme.
+const NITIN: &str = "nitin";
+
+const LIST: &str =
+    "ID,Name,District,Trainer\n1,Gita Gore,mumbai,tara\n2,Hari Hande,mumbai,tara\n3,Isha Iyer,mumbai,uma\n";
+
+/// Returns Tara's tests in a round that is over, and in one that is planned.
+async fn set_up(board: &mut Board) -> [Target; 2] {
+    board.add_programme(FLN, MEERA).await;
+    board.add_programme("ict", NITIN).await;
+    board.add_uncalled_portal().await;
+    let imported = board
+        .send(MEERA, "programmes/fln/list?confirmed=true", LIST)
+        .await;
+    imported.unwrap();
+    board.sign_in_as(TARA).await;
+    board.sign_in_as(UMA).await;
+    let saved = board
+        .send(MEERA, "banks?programme=fln&confirmed=true&title=Bank", QUIZ)
+        .await;
+    let number = saved.unwrap()["bank"].as_u64().unwrap() as u32;
+    let bank = board.get(MEERA, "banks?programme=fln").await.unwrap();
+    let bank = (number, bank[0]["papers"][0].as_str().unwrap().to_owned());
+
+    let over = Box::pin(plan(board, &bank, "1", "now")).await;
+    let paper = over.test.paper.parse().unwrap();
+    board
+        .cluster
+        .until(|state| state.is_released(paper).then_some(()))
+        .await;
+    board.answer(&over.test, &[RIGHT, WRONG]).await;
+    board.close_test(&over.test).await;
+    [over, Box::pin(plan(board, &bank, "2", "+30h")).await]
+}
+
+async fn plan(board: &Board, bank: &(u32, String), round: &str, time: &str) -> Target {
+    let body = json!({
+        "title": format!("{TITLE} {round}"),
+        "questions": { "papers": [bank.1] },
+        "slots": [{ "name": "Morning", "time": time }],
+    });
+    let planned = board
+        .post(MEERA, "programmes/fln/rounds?confirmed=true", body)
+        .await;
+    planned.unwrap();
+    let (programme, round) = (board.programme_id(FLN), round.parse().unwrap());
+    let test = board.cluster.until(|state| {
+        let tara = state.trainer_named(programme, TARA).unwrap()?;
+        let all: Vec<_> = state.tests_of_round(programme, round).collect();
+        let exam = *all
+            .iter()
+            .find(|exam| all.len() == 2 && state.trains(tara, **exam))?;
+        let (sitting, people) = (
+            state.sittings_in(Some(exam)).next()?,
+            state.candidates_in(exam, None),
+        );
+        (people.len() == 2).then(|| Held {
+            owner: MEERA,
+            name: state.exam(exam).unwrap().name.clone(),
+            sitting: sitting.id.0,
+            paper: sitting.paper.to_string(),
+            people: people
+                .iter()
+                .map(|id| id.0)
+                .collect::<BTreeSet<_>>()
+                .into_iter()
+                .collect(),
+        })
+    });
+    Target {
+        programme: FLN,
+        bank: bank.clone(),
+        ..Target::of(test.await, &bank.1)
+    }
+}
+
+/// Returns an operation's requests, each also with the parameter `programme`.
+fn all_requests(spec: Spec, own: &Target, named: &Target) -> Vec<Request> {
+    let mut all = requests(spec, own, named);
+    if !spec.has_path_parameter("programme") && spec.method == Method::Get {
+        let more = requests(spec, own, named).into_iter().map(|mut request| {
+            let sign = if request.path.contains('?') { '&' } else { '?' };
+            request.path = format!("{}{sign}programme={}", request.path, own.programme);
+            request
+        });
+        all.extend(more);
+    }
+    all
+}
+
+/// Whether a refusal says that the caller may not do this, or that what she named does not exist for her.
+fn is_barred(why: &str) -> bool {
+    let unknown = ["exam", "sitting", "paper", "programme"].map(|what| format!("there is no {what} "));
+    why.starts_with("403")
+        || why.contains("not yours")
+        || why.contains("cannot do this")
+        || unknown.iter().any(|words| why.contains(words))
+}
+
+/// Returns the faults of the reply to a trainer. Uma must get nothing of Tara's, and neither gets a question or a key.
+async fn as_trainer(board: &Board, who: &str, request: &Request) -> Vec<String> {
+    let (name, before) = (request.spec.name, deeds(board, who));
+    let reply = request.send(board, who).await;
+    let secrets: &[&str] = if who == TARA {
+        &["QUIZ", "Isha Iyer"]
+    } else {
+        &["QUIZ", "Gita Gore"]
+    };
+    let shown = format!("{reply:?}");
+    let leaks = secrets.iter().filter(|secret| shown.contains(**secret));
+    let mut faults: Vec<_> = leaks
+        .map(|secret| format!("{request:?} shows {who} `{secret}`"))
+        .collect();
+    let (is_listed, is_reading) = (
+        TRAINERS_OPERATIONS.contains(&name),
+        request.spec.method == Method::Get,
+    );
+    let is_wrong = match &reply {
+        Ok(_) => !is_listed || (who == UMA && !is_reading),
+        Err(why) if !is_listed => !is_barred(why) && !why.starts_with("40"),
+        Err(why) => who == TARA && is_reading && is_barred(why),
+    };
+    if is_wrong || (reply.is_err() && deeds(board, who) != before) {
+        faults.push(format!("{request:?} by {who} gets {reply:?}"));
+    }
+    faults
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn each_operation_reaches_a_programme_only_for_its_manager_and_a_group_only_for_its_trainer() {
+    let mut board = Board::with_paper(PAPER).await;
+    let targets = Box::pin(set_up(&mut board)).await;
+    let own = board.target(MEERA, "Her own", Stage::Planned).await;
+    let (mut faults, mut all) = (Vec::new(), specs());
+    all.retain(|spec| spec.permission != Permission::Anyone && !OWN_ACCOUNT.contains(&spec.name));
+    let is_examiners =
+        |spec: &Spec| OPERATIONS.contains(&spec.name) || TRAINERS_OPERATIONS.contains(&spec.name);
+    let (listed, others): (Vec<_>, Vec<_>) = all.into_iter().partition(is_examiners);
+    for (spec, who) in others.into_iter().flat_map(|spec| [(spec, MEERA), (spec, TARA)]) {
+        let request = requests(spec, &targets[0], &targets[0]).swap_remove(0);
+        let reply = request.send(&board, who).await;
+        let is_refused = reply
+            .as_ref()
+            .is_err_and(|why| why.starts_with("403") || why.starts_with("401"));
+        faults.extend((!is_refused).then(|| format!("{request:?} by {who} gets {reply:?}")));
+    }
+    for (target, spec) in targets
+        .iter()
+        .flat_map(|one| listed.iter().map(move |spec| (one, *spec)))
+    {
+        for (place, request) in all_requests(spec, target, target).into_iter().enumerate() {
+            let build = |path: &Target, body: &Target| all_requests(spec, path, body).swap_remove(place);
+            faults.extend(intrude(&board, NITIN, target, |named| build(named, named)).await);
+            // The manager cannot carry anything from the programme into a test of her own.
+            if spec.method != Method::Get && build(&own, &own).body != build(&own, target).body {
+                let reply = build(&own, target).send(&board, MEERA).await;
+                faults.extend(
+                    reply
+                        .is_ok()
+                        .then(|| format!("{} mixes her own and the programme's", spec.name)),
+                );
+            }
+            faults.extend(as_trainer(&board, UMA, &request).await);
+            faults.extend(as_trainer(&board, TARA, &request).await);
+        }
+    }
+    // The manager comes last, because her requests change the tests. She reads before she changes anything.
+    let mut hers = listed;
+    hers.retain(|spec| spec.path.contains('{'));
+    hers.sort_by_key(|spec| spec.method != Method::Get);
+    for spec in hers {
+        for request in requests(spec, &targets[0], &targets[0]) {
+            let reply = request.send(&board, MEERA).await;
+            if reply.as_ref().is_err_and(|why| is_barred(why)) != NOT_FOR_PROGRAMMES.contains(&spec.name) {
+                faults.push(format!("{request:?} by the manager gets {reply:?}"));
+            }
+        }
+    }
+    assert!(faults.is_empty(), "{}", faults.join("\n\n"));
+    board.stop().await;
+}
+
+/// Returns the addresses of the console that a page links to or loads.
+fn links(page: &str) -> Vec<String> {
+    let each = [" href=\"", " data-load=\""]
+        .into_iter()
+        .flat_map(|mark| page.split(mark).skip(1));
+    let addresses = each.filter_map(|rest| rest.split(['"', '#']).next());
+    addresses
+        .filter(|address| address.starts_with('/') && !address.starts_with("/assets"))
+        .map(|address| address.replace("&amp;", "&").replace("&#38;", "&"))
+        .collect()
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_console_shows_outsiders_nothing_and_every_link_works_for_a_manager_and_a_trainer() {
+    let address = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
+    let cluster = Cluster::start_with(&[], |settings| settings.console.address = address.to_string()).await;
+    let mut board = Board::on(cluster, PAPER).await;
+    let targets = Box::pin(set_up(&mut board)).await;
+    let (console, mut faults) = ((board.cluster.http(), address), Vec::new());
+    for (method, path) in console_routes() {
+        // These change only the caller's own account.
+        if method != reqwest::Method::GET && ["/me", "/sign-out"].contains(&path) {
+            continue;
+        }
+        let query =
+            "?exam={exam}&sitting={sitting}&candidate={candidate}&paper={paper}&programme={programme}";
+        let path = targets[0].fill(&format!("{path}{query}"));
+        let is_reading = method == reqwest::Method::GET;
+        for who in [NITIN, UMA] {
+            let before = deeds(&board, who);
+            let (status, page) = visit(&board, &console, who, method.clone(), &path).await;
+            // The round's title is no secret for its other trainer.
+            let page = if who == UMA { page.replace(TITLE, "") } else { page };
+            faults.extend(leak(&format!("{method} {path} for {who}"), &page));
+            if status.is_server_error() || (!is_reading && deeds(&board, who) != before) {
+                faults.push(format!(
+                    "{method} {path} by {who} breaks, or changes something: {status}"
+                ));
+            }
+        }
+    }
+    for (who, hidden) in [(MEERA, &[][..]), (TARA, &["QUIZ", "Isha Iyer"])] {
+        let mut unread = vec![("/".to_owned(), String::new())];
+        let mut seen = BTreeSet::new();
+        while let Some((path, from)) = unread.pop() {
+            if !seen.insert(path.clone()) {
+                continue;
+            }
+            let (status, page) = visit(&board, &console, who, reqwest::Method::GET, &path).await;
+            if status.as_u16() >= 400 || hidden.iter().any(|secret| page.contains(secret)) {
+                faults.push(format!(
+                    "{from} leads {who} to {path}, which fails or shows too much: {status}"
+                ));
+            }
+            unread.extend(links(&page).into_iter().map(|link| (link, path.clone())));
+        }
+        let marks = format!("/exams/{}/ranking", targets[0].test.name);
+        faults.extend((!seen.contains(&marks)).then(|| format!("no link leads {who} to {marks}: {seen:?}")));
+    }
+    assert!(faults.is_empty(), "{}", faults.join("\n\n"));
+    drop(console);
+    board.stop().await;
+}

@@ -57,7 +57,7 @@ pub(crate) fn menu(cx: &Context) -> Vec<(&'static str, Text)> {
     all.into_iter()
         .filter(|(permission, path, _)| match *path {
             _ if !cx.may(*permission) => false,
-            TESTS => cx.has_examiners(),
+            TESTS | PROGRAMMES => cx.has_examiners(),
             // Officers and auditors find the report under the tests, and as a tab of each closed exam.
             REPORT => cx.has_examiners() && !cx.may(Permission::Records),
             _ => true,

@@ -5,6 +5,8 @@ mod command;
 #[cfg(test)]
 mod golden;
 mod leavers;
+#[cfg(test)]
+mod tests;
 mod trainers;
 mod wall;
 

@@ -1,6 +1,7 @@
 //! Programmes, as their managers and trainers use them. This file has the set-up: a [`Board`] with its two officers and
 //! the districts mumbai and pune, and a programme with a manager who has signed in.
 
+mod charter;
 mod people;
 
 use serde_json::json;
@@ -9,9 +10,9 @@ use state::examiners::ExaminerId;
 use super::board::{Board, PAPER};
 
 /// The short name of the programme.
-const FLN: &str = "fln";
+pub(super) const FLN: &str = "fln";
 /// Its manager.
-const MEERA: &str = "meera";
+pub(super) const MEERA: &str = "meera";
 
 impl Board {
     /// Has the programme [`FLN`] in all districts, without a list.
@@ -22,7 +23,7 @@ impl Board {
     }
 
     /// Has two officers approve a programme with a new manager, who then signs in.
-    async fn add_programme(&mut self, name: &str, manager: &'static str) {
+    pub(super) async fn add_programme(&mut self, name: &str, manager: &'static str) {
         let body = json!({ "title": format!("Training {name}"), "name": name, "managers": [manager] });
         self.post("asha", "programmes", body).await.unwrap();
         self.approve().await;
@@ -30,12 +31,12 @@ impl Board {
     }
 
     /// Activates an invited account, such as a trainer's. Requests can then be sent in her name.
-    async fn sign_in_as(&mut self, name: &'static str) {
+    pub(super) async fn sign_in_as(&mut self, name: &'static str) {
         let session = self.cluster.activate(name).await;
         self.tokens.insert(name, session);
     }
 
-    fn programme_id(&self, name: &str) -> ExaminerId {
+    pub(super) fn programme_id(&self, name: &str) -> ExaminerId {
         self.read(|state| state.programme_named(name).unwrap())
     }
 }

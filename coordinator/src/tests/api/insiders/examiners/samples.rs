@@ -10,7 +10,7 @@ use super::{
 };
 
 /// These name nothing, and end the session that the other requests need.
-const OWN_ACCOUNT: [&str; 2] = ["ChangePassword", "SignOut"];
+pub(super) const OWN_ACCOUNT: [&str; 2] = ["ChangePassword", "SignOut"];
 
 #[derive(Debug)]
 pub(super) struct Request {

@@ -51,6 +51,8 @@ pub(super) struct Target {
     pub(super) token: Value,
     /// The number of the bank that its paper was drawn from, and that bank's paper.
     pub(super) bank: (u32, String),
+    /// The short name of the programme that owns it.
+    pub(super) programme: &'static str,
 }
 
 /// One examiner's tests. Requests that change nothing share a test, because creating one takes a second.
@@ -73,6 +75,7 @@ impl Target {
             spare: spare.into(),
             token: "none".into(),
             bank: (9_999, spare.into()),
+            programme: "none",
         }
     }
 
@@ -99,6 +102,7 @@ impl Target {
                 "sitting" => self.test.sitting.to_string(),
                 "paper" => self.test.paper.clone(),
                 "candidate" => self.test.people[0].to_string(),
+                "programme" => self.programme.into(),
                 "spare" => self.spare.clone(),
                 "bank" => self.bank.0.to_string(),
                 "part" => self.bank.1.clone(),

@@ -1,6 +1,8 @@
 //! Every operation and every address of the console, called by an examiner about what is not hers.
 
-use std::net::TcpListener;
+mod programmes;
+
+use std::net::{SocketAddr, TcpListener};
 
 use ops_api::{Method, Permission, access::examiners::OPERATIONS, operations::specs};
 use protocol::audit::AuditOutcome;
@@ -33,11 +35,11 @@ async fn exam_of(board: &Board) -> Target {
     Target::of(held, "1v1")
 }
 
-/// Counts the audit log's entries of what Farid has done.
-fn deeds(board: &Board) -> usize {
+/// Counts the audit log's entries of what an examiner has done, for herself or for a programme.
+fn deeds(board: &Board, who: &str) -> usize {
     board.read(|state| {
         let all = state.audit_from(1);
-        all.filter(|entry| entry.by == "examiner farid" && entry.outcome != AuditOutcome::Refused)
+        all.filter(|entry| entry.by.split(' ').nth(1) == Some(who) && entry.outcome != AuditOutcome::Refused)
             .count()
     })
 }
@@ -51,21 +53,27 @@ fn leak(what: &str, reply: &str) -> Option<String> {
 /// Returns a reply without the name and the numbers that an error repeats.
 fn anonymous(reply: &Reply, target: &Target) -> String {
     let text = format!("{reply:?}").replace(&format!(" {}", target.test.name), " X");
+    let text = text.replace(&format!(" {}", target.programme), " P");
     text.replace(|sign: char| sign.is_ascii_digit(), "")
 }
 
-/// Sends Farid's request about `target`, and then the same about something that does not exist. Returns the faults.
-async fn intrude(board: &Board, target: &Target, request: impl Fn(&Target) -> Request) -> Vec<String> {
-    let (nothing, before) = (Target::nothing(), deeds(board));
+/// Sends an outsider's request about `target`, and then the same about something that does not exist. Returns the faults.
+async fn intrude(
+    board: &Board,
+    who: &str,
+    target: &Target,
+    request: impl Fn(&Target) -> Request,
+) -> Vec<String> {
+    let (nothing, before) = (Target::nothing(), deeds(board, who));
     let (real, unreal) = (request(target), request(&nothing));
-    let (reply, usual) = (real.send(board, FARID).await, unreal.send(board, FARID).await);
+    let (reply, usual) = (real.send(board, who).await, unreal.send(board, who).await);
     let mut faults = Vec::from_iter(leak(&real.path, &format!("{reply:?}")));
     if anonymous(&reply, target) != anonymous(&usual, &nothing) {
         faults.push(format!(
             "{real:?} gets {reply:?}, but a missing thing gets {usual:?}"
         ));
     }
-    if real.spec.method != Method::Get && (reply.is_ok() || deeds(board) != before) {
+    if real.spec.method != Method::Get && (reply.is_ok() || deeds(board, who) != before) {
         faults.push(format!(
             "{real:?} is not refused, or changes something: {reply:?}"
         ));
@@ -98,7 +106,7 @@ async fn an_examiner_is_refused_every_operation_that_is_not_on_her_list() {
             assert!(why.starts_with(status), "{request:?}: {why}");
         }
     }
-    assert_eq!(deeds(&board), 0);
+    assert_eq!(deeds(&board, FARID), 0);
     board.stop().await;
 }
 
@@ -125,9 +133,9 @@ async fn what_succeeds_for_the_owner_finds_nothing_for_another_examiner_or_in_an
                 }
             }
             for target in [&hers, &exam] {
-                faults.extend(intrude(&board, target, |named| build(named, named)).await);
+                faults.extend(intrude(&board, FARID, target, |named| build(named, named)).await);
                 if let Some(his) = &his {
-                    faults.extend(intrude(&board, target, |named| build(his, named)).await);
+                    faults.extend(intrude(&board, FARID, target, |named| build(his, named)).await);
                 }
             }
             if let Err(why) = own.send(&board, ESHA).await {
@@ -137,6 +145,26 @@ async fn what_succeeds_for_the_owner_finds_nothing_for_another_examiner_or_in_an
     }
     assert!(faults.is_empty(), "{}", faults.join("\n\n"));
     board.stop().await;
+}
+
+/// Sends a request to the console as its script would. Returns the status and the page.
+async fn visit(
+    board: &Board,
+    (http, address): &(reqwest::Client, SocketAddr),
+    who: &str,
+    method: reqwest::Method,
+    path: &str,
+) -> (reqwest::StatusCode, String) {
+    let request = http
+        .request(method, format!("https://{address}{path}"))
+        .header("Pariksha-Console", "form")
+        .header("Cookie", format!("__Host-pariksha={}", board.tokens[who]));
+    let response = request.send().await.unwrap();
+    let status = response.status();
+    let next = response.headers().get("Pariksha-Location");
+    let next = next.map(|to| format!(" href=\"{}\"", to.to_str().unwrap()));
+    let page = String::from_utf8_lossy(&response.bytes().await.unwrap()).into_owned();
+    (status, page + &next.unwrap_or_default())
 }
 
 /// Returns the method and the path of each route that the console declares.
@@ -168,20 +196,17 @@ async fn no_address_of_the_console_shows_or_changes_what_is_not_the_examiners() 
         board.target(ESHA, TITLE, Stage::Closed).await,
         board.target(ESHA, TITLE, Stage::Drawn).await,
     ];
-    let http = board.cluster.http();
+    let console = (board.cluster.http(), address);
     let visit = async |who: &str, method: reqwest::Method, path: &str, target: &Target| {
         let query = "?exam={exam}&from={exam}&sitting={sitting}&candidate={candidate}&paper={paper}";
-        let url = format!("https://{address}{}", target.fill(&format!("{path}{query}")));
-        let request = http
-            .request(method, url)
-            .header("Pariksha-Console", "form")
-            .header("Cookie", format!("__Host-pariksha={}", board.tokens[who]));
-        let response = request.send().await.unwrap();
-        let status = response.status();
-        (
-            status,
-            String::from_utf8_lossy(&response.bytes().await.unwrap()).into_owned(),
+        visit(
+            &board,
+            &console,
+            who,
+            method,
+            &target.fill(&format!("{path}{query}")),
         )
+        .await
     };
     let mut faults = Vec::new();
     for (method, path) in console_routes() {
@@ -191,11 +216,11 @@ async fn no_address_of_the_console_shows_or_changes_what_is_not_the_examiners() 
             continue;
         }
         for target in &targets {
-            let before = deeds(&board);
+            let before = deeds(&board, FARID);
             let (status, page) = visit(FARID, method.clone(), path, target).await;
             let what = format!("{method} {path} about {}", target.test.name);
             faults.extend(leak(&what, &page));
-            if status.is_server_error() || (!is_reading && deeds(&board) != before) {
+            if status.is_server_error() || (!is_reading && deeds(&board, FARID) != before) {
                 faults.push(format!("{what} breaks, or changes something: {status}"));
             }
         }
@@ -211,6 +236,6 @@ async fn no_address_of_the_console_shows_or_changes_what_is_not_the_examiners() 
         }
     }
     assert!(faults.is_empty(), "{}", faults.join("\n\n"));
-    drop(http);
+    drop(console);
     board.stop().await;
 }

@@ -40,6 +40,7 @@ where
     V: crate::programmes::marks::Visitor,
     V: crate::programmes::charter::Visitor,
     V: crate::programmes::list::Visitor,
+    V: crate::programmes::planning::Visitor,
 {
     monitoring::Visitor::visit_all(visitor);
     overview::Visitor::visit_all(visitor);
@@ -91,6 +92,7 @@ where
     logs::Visitor::visit_all(visitor);
     crate::programmes::charter::Visitor::visit_all(visitor);
     crate::programmes::list::Visitor::visit_all(visitor);
+    crate::programmes::planning::Visitor::visit_all(visitor);
     crate::programmes::certificates::Visitor::visit_all(visitor);
     accounts::Visitor::visit_all(visitor);
     one_pc::Visitor::visit_all(visitor);

@@ -5,3 +5,4 @@ pub mod charter;
 pub mod list;
 pub mod marks;
 pub mod people;
+pub mod planning;

@@ -179,6 +179,8 @@ impl Service {
         tasks.spawn("held-marks", keeper);
         let writer = mark::rulings::writer::run(service.clone(), tasks.child_token());
         tasks.spawn("ruling-writer", writer);
+        let planner = programmes::rounds::planner::run(service.clone(), tasks.child_token());
+        tasks.spawn("round-planner", planner);
         let issuer = programmes::certificates::issuer::run(service.clone(), tasks.child_token());
         tasks.spawn("certificate-issuer", issuer);
         tasks.spawn("sheet-writer", sheets.run(tasks.child_token()));

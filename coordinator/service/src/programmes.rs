@@ -4,6 +4,7 @@ pub(crate) mod certificates;
 pub(crate) mod charter;
 mod leavers;
 mod list;
+pub(crate) mod rounds;
 pub(crate) mod selection;
 pub(crate) mod standings;
 mod workbook;

@@ -51,6 +51,12 @@ pub const OPERATIONS: &[&str] = &[
     charter::SettleSlips::SPEC.name,
     crate::programmes::list::ImportList::SPEC.name,
     crate::programmes::list::ExportList::SPEC.name,
+    crate::programmes::planning::PlanRound::SPEC.name,
+    crate::programmes::planning::PlanRoundFromFile::SPEC.name,
+    crate::programmes::planning::MoveRound::SPEC.name,
+    crate::programmes::planning::CancelRound::SPEC.name,
+    crate::programmes::planning::RepeatRound::SPEC.name,
+    crate::programmes::planning::GetPlanning::SPEC.name,
     // Papers and banks.
     banks::CountBank::SPEC.name,
     banks::ListDraws::SPEC.name,

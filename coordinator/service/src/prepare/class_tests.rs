@@ -2,13 +2,13 @@
 //! paper, end it and hide it. They combine ordinary acts, so the state machine has no special rules for them.
 
 pub(crate) mod attendance;
-mod batches;
+pub(crate) mod batches;
 mod create;
-mod file;
+pub(crate) mod file;
 mod make_up;
 mod naming;
 mod plan;
-mod questions;
+pub(crate) mod questions;
 
 use std::collections::BTreeSet;
 
@@ -19,6 +19,7 @@ use state::{
     slips::SlipCommand,
 };
 
+pub(crate) use self::plan::is_served;
 use super::exams::is_untouched;
 use crate::{Caller, Handler, Service, ServiceError, access::approvals, lookup};
 

@@ -283,6 +283,11 @@ impl Sheets {
         if is_test && registration.is_none() && before.is_none() {
             return Ok(None);
         }
+        // Somebody whom a round has moved to another test was never part of this one.
+        let has_sat = draft.attempts.values().any(|attempts| attempts.contains_key(&id));
+        if !has_sat && before.is_none() && self.centre.read(|state| state.has_left_test(draft.exam, id)) {
+            return Ok(None);
+        }
         let (mut sheet, identity) =
             Sheet::new(id, &registration.unwrap_or_default(), self.salts(draft.exam, id));
         if let Some(row) = &row {

@@ -155,7 +155,8 @@ fn split(people: usize, count: usize) -> Vec<Group> {
         .collect()
 }
 
-fn day_part(name: &str) -> Option<usize> {
+/// Returns the part of the day that a name has: 0 for the morning, 1 for the afternoon and 2 for the evening.
+pub(crate) fn day_part(name: &str) -> Option<usize> {
     let name = name.to_lowercase();
     let has = |start: &&str| {
         name.split([' ', '-', '(', '/'])

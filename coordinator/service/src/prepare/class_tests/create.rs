@@ -15,9 +15,7 @@ use protocol::{exam::ExamId, ids::PaperRef, sitting::Sitting, time::Instant};
 use state::{Act, State};
 
 use super::{check_decides, plan::Plan, questions::Questions, release_at};
-use crate::{
-    Caller, Handler, Service, ServiceError, access::approvals, blocking, prepare::exams::class_list,
-};
+use crate::{Caller, Handler, Service, ServiceError, access::approvals, prepare::exams::class_list};
 
 impl Handler for CreateClassTest {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
@@ -32,16 +30,11 @@ impl Handler for CreateTestFromFile {
             return Box::pin(create(&service, &caller, asked, Some(file))).await;
         }
         let plan = Plan::new(&service, &caller, asked, Some(file)).await?;
-        let (mut bank, mut warnings) = (None, Vec::new());
-        if let (Questions::File(file, _), None) = (&plan.questions, plan.first) {
-            warnings = file.warnings();
-            if let Some(blueprint) = plan.owner.and(plan.questions.blueprint(&plan.reply)) {
-                bank = Some(Box::pin(file.as_bank(&blueprint)?.run(service, caller)).await?);
-            } else if let Some(owner) = plan.owner {
-                let file = file.clone();
-                warnings.extend(blocking::run(move || file.check_rulings(&service, owner)).await??);
-            }
-        }
+        let order = (plan.owner, plan.reply.title.as_str(), plan.reply.batches.len());
+        let (bank, warnings) = match plan.first {
+            None => Box::pin(plan.questions.preview_file(&service, &caller, order)).await?,
+            Some(_) => (None, Vec::new()),
+        };
         Ok(CreatedClassTest {
             plan: plan.reply,
             releases: Vec::new(),
@@ -78,17 +71,11 @@ async fn create(
     // The papers come first, so that no exam is left behind if a bank has too few questions.
     let (id, mut papers, mut warnings) = (ExamId::of(&plan.name), Vec::new(), Vec::new());
     if held.len() < plan.batches.len() {
-        if let (Questions::File(file, draw), None) = (&questions, first) {
-            let blueprint = questions.blueprint(&plan);
-            (papers, warnings) = file
-                .seal(service, caller, &plan.title, blueprint.as_ref())
-                .await?;
-            questions = match draw.clone() {
-                Some(draw) => Questions::Drawn(papers, draw),
-                None => Questions::Whole(papers),
-            };
+        let order = (owner, plan.title.as_str(), plan.batches.len());
+        if first.is_none() {
+            (questions, warnings) = Box::pin(questions.seal_file(service, caller, order)).await?;
         }
-        papers = Box::pin(questions.seal(service, caller, (owner, &plan), first)).await?;
+        papers = Box::pin(questions.seal(service, caller, order, first)).await?;
     }
     if let Some(command) = create {
         service.propose(caller, command).await?;

@@ -25,14 +25,14 @@ use crate::{
     },
 };
 
-pub(super) struct QuestionFile {
+pub(crate) struct QuestionFile {
     request: SaveBank,
     parts: Vec<Part>,
 }
 
 impl QuestionFile {
     /// Blocks the thread.
-    pub(super) fn read(request: SaveBank) -> Result<Self, ServiceError> {
+    pub(crate) fn read(request: SaveBank) -> Result<Self, ServiceError> {
         let (parts, _) = publish::read_parts(&request.import("Test"))?;
         Ok(Self { request, parts })
     }

@@ -466,7 +466,7 @@ fn other_districts(state: &State, district: DistrictId, people: &[Person]) -> Ve
     warnings.collect()
 }
 
-fn is_served(state: &State, district: DistrictId) -> bool {
+pub(crate) fn is_served(state: &State, district: DistrictId) -> bool {
     state
         .nodes_at(district.into())
         .any(|(_, node)| node.contact.is_some())

@@ -7,7 +7,13 @@ use std::{
 };
 
 use exams::blueprint::Blueprint;
-use ops_api::prepare::class_tests::{ClassDraw, ClassTestPlan};
+use ops_api::{
+    InputError,
+    prepare::{
+        class_tests::{ClassDraw, ClassTestPlan},
+        test_banks::BankSaved,
+    },
+};
 use protocol::{choices::Electives, exam::ExamId, ids::PaperRef};
 use state::{
     Rejection, State,
@@ -17,13 +23,16 @@ use state::{
 
 use super::file::QuestionFile;
 use crate::{
-    Caller, Service, ServiceError, blocking, lookup,
+    Caller, Handler as _, Service, ServiceError, blocking, lookup,
     prepare::{banks, papers::publish, pools, test_banks},
 };
 
 const NEEDS_DRAW: &str = "say how many questions each paper takes from the bank";
 
-pub(super) enum Questions {
+/// The owner of new papers, their title, and how many are needed.
+pub(crate) type Order<'a> = (Option<ExaminerId>, &'a str, usize);
+
+pub(crate) enum Questions {
     /// The batches take these papers in turn. A paper that is not fresh is copied.
     Whole(Vec<PaperRef>),
     Drawn(Vec<PaperRef>, ClassDraw),
@@ -34,7 +43,7 @@ pub(super) enum Questions {
 
 impl Questions {
     /// Checks the sealed papers that a request names. Returns them with the title of their bank or of the first.
-    pub(super) fn from_papers(
+    pub(crate) fn from_papers(
         state: &State,
         caller: &Caller,
         names: &[String],
@@ -60,7 +69,7 @@ impl Questions {
         Ok((questions, title))
     }
 
-    pub(super) fn from_file(
+    pub(crate) fn from_file(
         state: &State,
         caller: &Caller,
         file: Arc<QuestionFile>,
@@ -74,7 +83,7 @@ impl Questions {
         Ok(Self::File(file, draw))
     }
 
-    pub(super) fn electives(&self, state: &State) -> Electives {
+    pub(crate) fn electives(&self, state: &State) -> Electives {
         match self {
             Self::Whole(papers) | Self::Drawn(papers, _) => {
                 let offered = papers.iter().filter_map(|paper| state.electives(*paper));
@@ -86,10 +95,54 @@ impl Questions {
     }
 
     pub(super) fn blueprint(&self, plan: &ClassTestPlan) -> Option<Blueprint> {
+        self.blueprint_for(&plan.title, plan.batches.len())
+    }
+
+    pub(crate) fn blueprint_for(&self, title: &str, papers: usize) -> Option<Blueprint> {
         match self {
-            Self::Drawn(_, draw) | Self::File(_, Some(draw)) => Some(blueprint(draw.clone(), plan)),
+            Self::Drawn(_, draw) | Self::File(_, Some(draw)) => Some(blueprint(draw.clone(), title, papers)),
             Self::Whole(_) | Self::File(_, None) | Self::Missing(_) => None,
         }
+    }
+
+    /// Returns what a file would do to its owner's banks, and the warnings about it. Other questions have neither.
+    pub(crate) async fn preview_file(
+        &self,
+        service: &Service,
+        caller: &Caller,
+        (owner, title, count): Order<'_>,
+    ) -> Result<(Option<BankSaved>, Vec<InputError>), ServiceError> {
+        let Self::File(file, _) = self else {
+            return Ok((None, Vec::new()));
+        };
+        let (service, mut warnings) = (service.clone(), file.warnings());
+        if let Some(blueprint) = owner.and(self.blueprint_for(title, count)) {
+            let bank = Box::pin(file.as_bank(&blueprint)?.run(service, caller.clone())).await?;
+            return Ok((Some(bank), warnings));
+        }
+        if let Some(owner) = owner {
+            let file = file.clone();
+            warnings.extend(blocking::run(move || file.check_rulings(&service, owner)).await??);
+        }
+        Ok((None, warnings))
+    }
+
+    /// Turns a file into sealed papers, and returns the warnings about it. Other questions stay as they are.
+    pub(crate) async fn seal_file(
+        self,
+        service: &Service,
+        caller: &Caller,
+        (_, title, count): Order<'_>,
+    ) -> Result<(Self, Vec<InputError>), ServiceError> {
+        let blueprint = self.blueprint_for(title, count);
+        let Self::File(file, draw) = self else {
+            return Ok((self, Vec::new()));
+        };
+        let (papers, warnings) = file.seal(service, caller, title, blueprint.as_ref()).await?;
+        Ok(match draw {
+            Some(draw) => (Self::Drawn(papers, draw), warnings),
+            None => (Self::Whole(papers), warnings),
+        })
     }
 
     /// Refuses a paper that would be taken as it is, and that cannot be sat in `exam`.
@@ -132,11 +185,11 @@ impl Questions {
     }
 
     /// Returns the papers that the batches take in turn. `first` is the first batch's, if an earlier request sealed it.
-    pub(super) async fn seal(
+    pub(crate) async fn seal(
         self,
         service: &Service,
         caller: &Caller,
-        (owner, plan): (Option<ExaminerId>, &ClassTestPlan),
+        (owner, title, count): Order<'_>,
         first: Option<PaperRef>,
     ) -> Result<Vec<PaperRef>, ServiceError> {
         let drawn = first.and_then(|paper| {
@@ -148,11 +201,11 @@ impl Questions {
             (_, Some(paper)) => Ok(drawn.unwrap_or_else(|| vec![paper])),
             (Self::Whole(sources), None) => {
                 let (mut copies, mut papers) = (BTreeMap::new(), Vec::new());
-                for source in sources.into_iter().take(plan.batches.len()) {
+                for source in sources.into_iter().take(count) {
                     papers.push(match copies.entry(source) {
                         Entry::Occupied(made) => *made.get(),
                         Entry::Vacant(free) => {
-                            let copy = own_copy(service, caller, (owner, plan), source).await?;
+                            let copy = own_copy(service, caller, (owner, title), source).await?;
                             *free.insert(copy)
                         }
                     });
@@ -160,7 +213,7 @@ impl Questions {
                 Ok(papers)
             }
             (Self::Drawn(sources, draw), None) => {
-                let blueprint = blueprint(draw, plan);
+                let blueprint = blueprint(draw, title, count);
                 banks::draw_for(service, caller, owner, sources.into_iter().collect(), blueprint).await
             }
             (Self::File(..), None) => Err(ServiceError::fault("a test's file was not sealed")),
@@ -169,10 +222,10 @@ impl Questions {
     }
 }
 
-fn blueprint(draw: ClassDraw, plan: &ClassTestPlan) -> Blueprint {
+fn blueprint(draw: ClassDraw, title: &str, papers: usize) -> Blueprint {
     Blueprint {
-        title: plan.title.clone(),
-        papers: plan.batches.len() as u16,
+        title: title.to_owned(),
+        papers: papers as u16,
         rows: draw.rows,
         penalty: draw.penalty,
         reuse: draw.reuse,
@@ -202,7 +255,7 @@ pub(super) fn check_draws(state: &State, caller: &Caller) -> Result<(), ServiceE
 async fn own_copy(
     service: &Service,
     caller: &Caller,
-    (owner, plan): (Option<ExaminerId>, &ClassTestPlan),
+    (owner, title): (Option<ExaminerId>, &str),
     source: PaperRef,
 ) -> Result<PaperRef, ServiceError> {
     let is_fresh = service.centre.read(|state| is_fresh(state, source));
@@ -210,7 +263,7 @@ async fn own_copy(
         return Ok(source);
     };
     let sealing = publish::Sealing {
-        title: plan.title.clone(),
+        title: title.to_owned(),
         side: Side::Examiner(owner),
         ..publish::Sealing::default()
     };

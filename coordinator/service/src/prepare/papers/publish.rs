@@ -426,7 +426,7 @@ fn seal_and_wrap(
     })
 }
 
-async fn put_blob(
+pub(crate) async fn put_blob(
     service: &Service,
     caller: &Caller,
     bytes: &Bytes,

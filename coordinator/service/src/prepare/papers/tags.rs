@@ -168,6 +168,11 @@ pub(crate) fn read(service: &Service, paper: PaperRef) -> Result<BTreeMap<ItemNo
 }
 
 fn unwrapped(service: &Service, paper: PaperRef) -> Result<Vec<u8>, ServiceError> {
+    // The copies for a round's tests store no notes of their own.
+    let paper = service
+        .centre
+        .read(|state| state.source_of_copy(paper))
+        .unwrap_or(paper);
     let Some(wrapped) = service.centre.read(|state| state.wrapped_tags(paper).cloned()) else {
         return Ok(b"[]".to_vec());
     };

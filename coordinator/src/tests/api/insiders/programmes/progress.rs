@@ -1,0 +1,417 @@
+//! What managers, trainers and officers see of a round: its counts, its needs and its slips.
+//!
+//! With `PARIKSHA_CONSOLE_SCREENS`, the console's pages are written into that folder as HTML. With `PARIKSHA_FULL=1`,
+//! the large round has 40,000 people in 1,005 tests, and its timings are printed.
+
+use std::{fmt::Write, time::Duration};
+
+use cluster::sessions::LinkOpen;
+use protocol::{
+    checkpoint::{Checkpoint, SignedCheckpoint},
+    exam::ExamId,
+    ids::SittingId,
+    response::Response,
+    time::Instant,
+    wire::centre::{Counts, Report},
+};
+use serde_json::{Value, json};
+use state::{Command, SubjectCommand, deliveries::DeliveryCommand};
+
+use super::{
+    super::{
+        board::{Board, ESSAY, PAPER, refused},
+        hall::{answered, submitted},
+    },
+    FLN, MEERA,
+};
+use crate::harness::Cluster;
+
+const ROUND: &str = "programmes/fln/rounds/1";
+
+const LIST: &str = "ID,Name,District,Trainer,Batch\n\
+    1,Anil Apte,mumbai,tara,Morning\n2,Bina Bhat,mumbai,tara,Morning\n3,Chitra Chavan,mumbai,tara,Morning\n\
+    4,Dev Desai,mumbai,tara,Evening\n5,Ela Edke,mumbai,umesh,Morning\n\
+    6,Faiz Faruqi,pune,vina,Morning\n7,Gita Gore,pune,vina,Morning\n";
+
+/// A programme on a cluster with a console.
+struct Stage {
+    board: Board,
+    console_port: u16,
+}
+
+impl Stage {
+    async fn set() -> Self {
+        let free = std::net::TcpListener::bind("127.0.0.1:0")
+            .unwrap()
+            .local_addr()
+            .unwrap();
+        let cluster = Cluster::start_with(&[], |settings| settings.console.plain_address = free.to_string());
+        let mut board = Board::on(cluster.await, PAPER).await;
+        board.add_programme(FLN, MEERA).await;
+        Self {
+            board,
+            console_port: free.port(),
+        }
+    }
+
+    async fn import(&self, list: &str) {
+        let imported = self
+            .board
+            .send(MEERA, "programmes/fln/list?confirmed=true", list)
+            .await;
+        imported.unwrap();
+    }
+
+    /// Plans a round whose slot `Morning` opens now, and waits for its tests.
+    async fn plan(&self, questions: &str) {
+        let slots = [("Morning", "now"), ("Afternoon", "+2h"), ("Evening", "+4h")];
+        let slots = slots.map(|(name, time)| json!({ "name": name, "time": time }));
+        let round = json!({ "title": "Reading", "slots": slots, "minutes": 30 });
+        let (path, body) = (
+            "programmes/fln/rounds-from-file?confirmed=true",
+            format!("{round}\n{questions}"),
+        );
+        self.board.send(MEERA, path, &body).await.unwrap();
+        self.until(|round| round["planning"].is_null()).await;
+    }
+
+    async fn until(&self, is_reached: impl Fn(&Value) -> bool) -> Value {
+        let mut round = Value::Null;
+        for _ in 0..if fixtures::is_full() { 20_000 } else { 600 } {
+            round = self.board.get(MEERA, ROUND).await.unwrap();
+            if is_reached(&round) {
+                return round;
+            }
+            tokio::time::sleep(Duration::from_millis(50)).await;
+        }
+        panic!("the round stays at {round}");
+    }
+
+    /// Connects the node of Mumbai (0) or Pune (1), until the result is dropped.
+    fn connect(&self, node: usize) -> LinkOpen {
+        let (log, head, _) = self.board.logs.lock().unwrap()[node];
+        // It stays heard, however long the test takes.
+        let at = Instant(Board::now() + 3_600_000);
+        let report = Report {
+            checkpoint: SignedCheckpoint {
+                checkpoint: Checkpoint { log, head, at },
+                signature: Vec::new(),
+            },
+            lag_ms: 0,
+            asked_ms: 0,
+            counts: Counts::default(),
+            version: env!("CARGO_PKG_VERSION").into(),
+        };
+        let sessions = self.board.cluster.running.gateway().book();
+        sessions.reported(log.node, &report, at);
+        sessions.opened(log.node, at)
+    }
+
+    /// Has a test's person at `index` begin at a node, and hand in an essay if `hands_in`.
+    async fn sit(&self, (node, test): (usize, &Value), index: usize, hands_in: bool) {
+        let (exam, sitting) = (ExamId::of(test["test"].as_str().unwrap()), sitting_of(test));
+        let person = self.board.read(|state| state.candidates_in(exam, None)[index].0);
+        let mut events = vec![
+            self.board.started(sitting),
+            answered(1, 1, Response::Text("Read.".into()), false),
+        ];
+        events.extend(hands_in.then(submitted));
+        self.board.record(node, (sitting, person), events).await;
+    }
+
+    /// Mumbai's node reports that the centre has all that it will record of a test.
+    async fn confirm(&self, test: &Value) {
+        let node = self.board.logs.lock().unwrap()[0].0.node;
+        let until = Instant(Board::now() + 24 * 3_600_000);
+        let confirm = DeliveryCommand::Confirm(SittingId(sitting_of(test)), vec![(node, until)]);
+        self.board
+            .propose(Command::Subject(SubjectCommand::Deliveries(confirm)))
+            .await;
+    }
+
+    /// Fetches a page of the console, which must have `words`.
+    async fn page(&self, (who, path): (&str, &str), name: &str, words: &str) -> String {
+        let (port, session) = (self.console_port, &self.board.tokens[who]);
+        let request = self
+            .board
+            .cluster
+            .http()
+            .get(format!("http://127.0.0.1:{port}/{path}"));
+        let response = request
+            .header("Cookie", format!("pariksha-{port}={session}"))
+            .send()
+            .await
+            .unwrap();
+        let (status, html) = (response.status(), response.text().await.unwrap());
+        if let Some(folder) = std::env::var_os("PARIKSHA_CONSOLE_SCREENS") {
+            std::fs::write(std::path::Path::new(&folder).join(format!("{name}.html")), &html).unwrap();
+        }
+        assert!(
+            status.is_success() && html.contains(words),
+            "{name}: {status} {html}"
+        );
+        html
+    }
+}
+
+fn sitting_of(test: &Value) -> u32 {
+    test["sitting"].as_u64().unwrap() as u32
+}
+
+/// Returns the numbers of those expected, done, sitting, not begun, absent and not known.
+fn counts(row: &Value) -> [u64; 6] {
+    ["expected", "done", "sitting", "not_begun", "absent", "not_known"]
+        .map(|name| row["counts"][name].as_u64().unwrap())
+}
+
+fn column<'a>(rows: &'a Value, field: &str) -> Vec<&'a str> {
+    let rows = rows.as_array().unwrap().iter();
+    rows.map(|row| row[field].as_str().unwrap()).collect()
+}
+
+/// Returns the first test of a district's trainer.
+fn test_of(round: &Value, district: usize, trainer: usize) -> Value {
+    round["districts"][district]["trainers"][trainer]["tests"][0].clone()
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_round_counts_its_people_and_silence_is_never_absence() {
+    let stage = Stage::set().await;
+    let (board, home) = (&stage.board, (MEERA, "programmes/fln"));
+    stage.page(home, "home-empty", "Import the list…").await;
+    stage.import(LIST).await;
+    stage.page(home, "home-list", "Plan a round…").await;
+    let (mumbai, pune) = (stage.connect(0), stage.connect(1));
+    stage.plan(ESSAY).await;
+    let round = stage
+        .until(|round| counts(round) == [7, 0, 0, 7, 0, 0] && round["stage"] == "under-way")
+        .await;
+    let (taras, umeshs, vinas) = (
+        test_of(&round, 0, 0),
+        test_of(&round, 0, 1),
+        test_of(&round, 1, 0),
+    );
+    assert_eq!(column(&round["needs"], "kind"), ["not-activated"]);
+    for (test, index, hands_in) in [
+        ((0, &taras), 0, true),
+        ((0, &taras), 1, false),
+        ((1, &vinas), 0, false),
+    ] {
+        stage.sit(test, index, hands_in).await;
+    }
+    assert_eq!(
+        counts(&board.get(MEERA, ROUND).await.unwrap()),
+        [7, 1, 2, 4, 0, 0]
+    );
+
+    drop(pune);
+    let round = board.get("auditor", ROUND).await.unwrap();
+    assert_eq!(counts(&round), [7, 1, 1, 3, 0, 2]);
+    assert_eq!(column(&round["needs"], "kind"), ["cut-line", "not-activated"]);
+    assert_eq!(
+        [&round["districts"][1]["need"], &round["needs"][0]["first_test"]],
+        [&json!("cut-line"), &vinas["test"]]
+    );
+
+    // Closing without Pune's exam server makes nobody absent there, and Mumbai's absentee waits for its confirmation.
+    stage.sit((0, &umeshs), 0, true).await;
+    board
+        .record(
+            0,
+            (sitting_of(&taras), second_person(board, &taras)),
+            vec![submitted()],
+        )
+        .await;
+    let close = format!("exams/{}/ending", taras["test"].as_str().unwrap());
+    board
+        .post(MEERA, &close, json!({ "without_missing": true }))
+        .await
+        .unwrap();
+    assert_eq!(
+        counts(&test_of(&board.get(MEERA, ROUND).await.unwrap(), 0, 0)),
+        [3, 2, 0, 0, 0, 1]
+    );
+    stage.confirm(&taras).await;
+    stage.confirm(&umeshs).await;
+    let round = stage
+        .until(|round| round["needs"][1]["kind"] == "essays" && round["needs"][1]["tests"] == 2)
+        .await;
+    assert_eq!(counts(&round), [7, 3, 0, 1, 1, 2]);
+    let listed = board.get(MEERA, "programmes/fln/rounds").await.unwrap();
+    assert_eq!(listed["rounds"][0]["counts"], round["counts"]);
+    let essays = board.get(MEERA, &format!("{ROUND}?need=essays")).await.unwrap();
+    assert_eq!(essays["districts"][1]["trainers"], json!([]));
+    refused(board.get(MEERA, &format!("{ROUND}?need=luck")).await, "cut-line");
+    refused(
+        board.get(MEERA, &format!("{ROUND}?district=thane")).await,
+        "no group in a district thane",
+    );
+    refused(
+        board.get(MEERA, "programmes/fln/rounds/2").await,
+        "has no round 2",
+    );
+
+    stage.page(home, "home", "The line is cut").await;
+    stage
+        .page((MEERA, ROUND), "round", "The line to pune is cut")
+        .await;
+    let read = stage
+        .page(("auditor", ROUND), "round-auditor", "wait for essays")
+        .await;
+    assert!(!read.contains("Move…"));
+    stage
+        .page(("asha", "programmes/fln"), "home-officer", "Round 1: Reading")
+        .await;
+    stage.page(("asha", "tests"), "tests", "4 tests").await;
+    let test = format!("exams/{}", vinas["test"].as_str().unwrap());
+    stage.page((MEERA, &test), "test", "Round 1: Reading").await;
+    for command in ["list fln", "show fln 1", "slips fln 1 --district pune"] {
+        let words: Vec<_> = ["round"].into_iter().chain(command.split(' ')).collect();
+        assert_eq!(board.cluster.ctl(&words).await, 0, "{command}");
+    }
+    drop(mumbai);
+    stage.board.stop().await;
+}
+
+fn second_person(board: &Board, test: &Value) -> u32 {
+    board.read(|state| state.candidates_in(ExamId::of(test["test"].as_str().unwrap()), None)[1].0)
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_trainer_sees_and_prints_only_her_own_groups() {
+    let mut stage = Stage::set().await;
+    stage.import(LIST).await;
+    stage.board.sign_in_as("tara").await;
+    let (board, link) = (&stage.board, stage.connect(0));
+    stage.plan(ESSAY).await;
+    let whole = stage.until(|round| round["needs"][0]["kind"] == "cut-line").await;
+    stage.sit((0, &test_of(&whole, 0, 0)), 0, true).await;
+    let own = board.get("tara", ROUND).await.unwrap();
+    assert_eq!((counts(&own), &own["needs"]), ([4, 1, 0, 3, 0, 0], &json!([])));
+    assert_eq!(column(&own["own_tests"], "batch"), ["Morning", "Evening"]);
+    assert_eq!(board.get("tara", "tests").await.unwrap()["rounds"][0]["tests"], 2);
+    let umeshs = test_of(&whole, 0, 1)["test"].as_str().unwrap().to_owned();
+    assert_eq!(
+        board.get("tara", &format!("tests?exam={umeshs}")).await.unwrap()["total"],
+        0
+    );
+    assert!(
+        board
+            .get("tara", &format!("tests/find?exam={umeshs}"))
+            .await
+            .unwrap()
+            .as_object()
+            .is_none()
+    );
+
+    let slips = format!("{ROUND}/slips");
+    let printed = board.get("tara", &slips).await.unwrap();
+    assert_eq!(column(&printed["groups"], "trainer"), ["tara"; 2]);
+    let (first, exam) = (
+        &printed["groups"][0],
+        printed["groups"][0]["test"].as_str().unwrap(),
+    );
+    assert!(
+        first["slips"][0]["access_code"].is_string() && first["sheets"][0]["code"].is_string(),
+        "{first}"
+    );
+    assert_eq!(
+        first["slips"],
+        board.get("tara", &format!("exams/{exam}/slips")).await.unwrap()
+    );
+    refused(
+        board.get("tara", &format!("{slips}?trainer=umesh")).await,
+        "has no group here",
+    );
+    refused(board.get("auditor", &slips).await, "403");
+    refused(board.get("clerk", &slips).await, "there is no programme");
+    assert_eq!(
+        board.get(MEERA, &format!("{slips}?trainer=Vina")).await.unwrap()["total"],
+        2
+    );
+    assert!(board.audit().contains("slips with access codes and hall codes"));
+
+    let home = stage
+        .page(("tara", "programmes/fln"), "home-trainer", "Who is missing")
+        .await;
+    assert!(!home.contains("umesh") && !home.contains("pune"));
+    stage
+        .page(("tara", ROUND), "round-trainer", "Evening, mumbai")
+        .await;
+    stage.page(("tara", &slips), "slips-trainer", "Dev Desai").await;
+    stage.page((MEERA, &slips), "slips", "Gita Gore").await;
+    stage
+        .page(("tara", &format!("exams/{exam}")), "test-trainer", "Bina Bhat")
+        .await;
+    drop(link);
+    stage.board.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_large_round_is_one_row_in_lists_and_opens_by_district() {
+    let (trainers, people) = if fixtures::is_full() {
+        (335, 40_000)
+    } else {
+        (21, 63)
+    };
+    let (stage, mut list) = (Stage::set().await, "ID,Name,District,Trainer,Batch\n".to_owned());
+    for id in 0..people {
+        let (trainer, batch) = (id / 3 % trainers, ["Morning", "Afternoon", "Evening"][id % 3]);
+        writeln!(
+            list,
+            "T{id},Teacher {id},{},trainer{trainer},{batch}",
+            ["mumbai", "pune"][trainer % 2]
+        )
+        .unwrap();
+    }
+    stage.import(&list).await;
+    let (board, link) = (&stage.board, stage.connect(0));
+    stage.plan(PAPER).await;
+    let round = stage.until(|round| round["needs"][1]["kind"] == "cut-line").await;
+    assert_eq!(
+        json!([round["tests"], counts(&round)[0]]),
+        json!([3 * trainers, people])
+    );
+    assert_eq!(
+        column(&round["needs"], "kind"),
+        ["not-connected", "cut-line", "not-activated"]
+    );
+    assert_eq!(round["districts"][0]["trainers"], json!([]));
+    let pune = format!("{ROUND}?district=Pune");
+    let opened = board.get(MEERA, &pune).await.unwrap();
+    assert_eq!(
+        opened["districts"][1]["trainers"].as_array().unwrap().len(),
+        trainers / 2
+    );
+    for who in [MEERA, "asha", "viewer"] {
+        let tests = board.get(who, "tests").await.unwrap();
+        assert_eq!(
+            json!([tests["tests"], tests["rounds"][0]["tests"]]),
+            json!([[], 3 * trainers]),
+            "{who}"
+        );
+    }
+    assert!(
+        !board
+            .get("asha", "status")
+            .await
+            .unwrap()
+            .to_string()
+            .contains("Reading")
+    );
+    let slips = format!("{ROUND}/slips");
+    for (name, path) in [
+        ("large-home", "programmes/fln"),
+        ("large", ROUND),
+        ("large-pune", &pune),
+        ("large-slips", &slips),
+    ] {
+        let began = tokio::time::Instant::now();
+        stage.page((MEERA, path), name, "Reading").await;
+        if fixtures::is_full() {
+            println!("{path}: {:?}", began.elapsed());
+        }
+    }
+    drop(link);
+    stage.board.stop().await;
+}

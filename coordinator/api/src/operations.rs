@@ -38,7 +38,7 @@ where
     V: readiness::Visitor + screening::Visitor + deliveries::Visitor + candidate_data::Visitor,
     V: crate::programmes::certificates::Visitor,
     V: crate::programmes::marks::Visitor,
-    V: crate::programmes::charter::Visitor,
+    V: crate::programmes::charter::Visitor + crate::programmes::progress::Visitor,
     V: crate::programmes::list::Visitor,
     V: crate::programmes::planning::Visitor,
 {
@@ -91,6 +91,7 @@ where
     objections::Visitor::visit_all(visitor);
     logs::Visitor::visit_all(visitor);
     crate::programmes::charter::Visitor::visit_all(visitor);
+    crate::programmes::progress::Visitor::visit_all(visitor);
     crate::programmes::list::Visitor::visit_all(visitor);
     crate::programmes::planning::Visitor::visit_all(visitor);
     crate::programmes::certificates::Visitor::visit_all(visitor);

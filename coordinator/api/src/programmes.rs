@@ -6,3 +6,4 @@ pub mod list;
 pub mod marks;
 pub mod people;
 pub mod planning;
+pub mod progress;

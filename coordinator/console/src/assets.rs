@@ -18,6 +18,7 @@ pub(crate) async fn console(Path(name): Path<String>) -> Result<impl IntoRespons
                 include_str!("../assets/report.css"),
                 include_str!("../assets/settle.css"),
                 include_str!("../assets/banks.css"),
+                include_str!("../assets/rounds.css"),
                 include_str!("../assets/slips.css")
             ),
         ),

@@ -16,6 +16,9 @@ use ops_api::{
 use crate::prelude::*;
 
 pub(crate) async fn exam(cx: &Context, name: &str) -> Result<Option<ExamRow>, ServiceError> {
+    if cx.is_examiner() {
+        return Ok(unlisted(cx, Some(name), None).await);
+    }
     for recent in [true, false] {
         if let Some(row) = cx
             .call(ListExams { recent })
@@ -69,6 +72,10 @@ pub(crate) async fn exams_with(cx: &Context, name: &str) -> Result<Vec<ExamRow>,
 }
 
 pub(crate) async fn sitting(cx: &Context, id: u32) -> Result<Option<SittingRow>, ServiceError> {
+    if cx.is_examiner() {
+        let test = unlisted(cx, None, Some(id)).await;
+        return Ok(test.and_then(|test| test.sittings.into_iter().find(|row| row.id == id)));
+    }
     for recent in [true, false] {
         if let Some(row) = cx
             .call(ListSittings { recent })

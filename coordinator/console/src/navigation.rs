@@ -4,6 +4,7 @@
 use std::collections::HashMap;
 
 use axum::{extract::Query, http::Uri};
+use ops_api::programmes::charter::GetProgramme;
 use service::Work;
 
 use crate::prelude::*;
@@ -99,6 +100,9 @@ impl Position {
                 .trail
                 .push(("/banks".into(), t("banks.shared_banks").into()));
         }
+        if let ["programmes", programme, rest @ ..] = &parts[..] {
+            position.add_programme(cx, programme, rest).await;
+        }
         position.trail.retain(|(above, _)| above != address.path());
         position
     }
@@ -109,13 +113,44 @@ impl Position {
         Self { section, trail }
     }
 
+    /// Adds a programme's home to the trail, and the round that `rest` of the path names.
+    async fn add_programme(&mut self, cx: &Context, name: &str, rest: &[&str]) {
+        let programme = name.to_owned();
+        if !rest.is_empty()
+            && let Some(found) = cx.call_if_allowed(GetProgramme { programme }).await
+        {
+            let home = format!("{PROGRAMMES}/{}", found.name);
+            self.trail.push((home.clone(), found.title));
+            if let ["rounds", round, _, ..] = rest {
+                let title = t("progress.round").with("number", round);
+                self.trail.push((format!("{home}/rounds/{round}"), title.into()));
+            }
+        }
+    }
+
     async fn under_exam(cx: &Context, name: &str) -> Option<Self> {
         if !cx.may_as_owner(Permission::Overview) {
             return None;
         }
         let exam = crate::lookup::exam(cx, name).await.ok()??;
         let is_examiners = crate::lookup::is_examiners(cx, &exam.name).await;
-        let mut position = Self::under_entry(cx, if is_examiners { TESTS } else { EXAMS }.into());
+        let round = crate::lookup::test(cx, &exam.name)
+            .await
+            .and_then(|test| test.round);
+        let section = match round {
+            Some(_) => PROGRAMMES,
+            None if is_examiners => TESTS,
+            None => EXAMS,
+        };
+        let mut position = Self::under_entry(cx, section.into());
+        if let Some(one) = round {
+            let home = format!("{PROGRAMMES}/{}", one.programme);
+            let title = t("progress.round_title")
+                .with("number", &one.round)
+                .with("title", one.title);
+            let page = (format!("{home}/rounds/{}", one.round), title.into());
+            position.trail.extend([(home, one.programme_title), page]);
+        }
         position.trail.push((format!("/exams/{}", exam.name), exam.title));
         Some(position)
     }

@@ -53,6 +53,7 @@ pub(crate) fn all(site: &Site) -> Vec<Route> {
         the_debarred(),
         the_portal(),
         the_completions(),
+        the_progress(),
     ]
     .concat();
     // Signing in by link must never work over a network, so only the loopback listener for plain HTTP has this route.
@@ -343,6 +344,15 @@ fn the_debarred() -> Vec<Route> {
         Get "/candidates/debarred/file", prepare::debarments::ExportDebarments => debarments::export;
         Upload "/candidates/debarred", prepare::debarments::ChangeDebarments => debarments::add;
         Post "/candidates/debarred/lift", prepare::debarments::ChangeDebarments => debarments::lift;
+    }
+}
+
+fn the_progress() -> Vec<Route> {
+    use crate::pages::programmes::progress;
+    routes! {
+        Get "/programmes/{programme}", programmes::progress::ListRounds => progress::home;
+        Get "/programmes/{programme}/rounds/{round}", programmes::progress::GetRound => progress::round;
+        Get "/programmes/{programme}/rounds/{round}/slips", programmes::progress::ListRoundSlips => progress::slips;
     }
 }
 

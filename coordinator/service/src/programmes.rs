@@ -4,6 +4,8 @@ pub(crate) mod certificates;
 pub(crate) mod charter;
 mod leavers;
 mod list;
+pub(crate) mod listed_rounds;
+mod progress;
 pub(crate) mod rounds;
 pub(crate) mod selection;
 pub(crate) mod standings;

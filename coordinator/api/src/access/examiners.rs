@@ -146,6 +146,9 @@ pub const TRAINERS_OPERATIONS: &[&str] = &[
     one_pc::GetInstallation::SPEC.name,
     districts::ListDistricts::SPEC.name,
     // Her programmes and their tests.
+    crate::programmes::progress::ListRounds::SPEC.name,
+    crate::programmes::progress::GetRound::SPEC.name,
+    crate::programmes::progress::ListRoundSlips::SPEC.name,
     charter::ListProgrammes::SPEC.name,
     charter::GetProgramme::SPEC.name,
     ListTests::SPEC.name,
@@ -202,7 +205,8 @@ pub const TESTS_AT_ONCE: usize = 50;
 
 operations! {
     /// Lists the tests, the newest first, 50 at a time. An examiner gets her own, and officers and auditors get all.
-    /// Other roles get only titles and times, and the role `district` only those of its own districts.
+    /// Other roles get only titles and times, and the role `district` only those of its own districts. A programme's
+    /// tests are listed only by their name, and otherwise as one row for each round.
     Get "/api/v1/tests", Status,
     ListTests {
         /// Lists only the test of this name. The list is empty for an exam that is no test.
@@ -242,8 +246,42 @@ operations! {
 pub struct TestList {
     /// At most 50 tests, the newest first.
     pub tests: Vec<TestRow>,
-    /// The number of all tests that the caller may see.
+    /// The number of all tests that the caller may see, not counting those of rounds.
     pub total: u64,
+    /// The ten newest rounds of programmes, each in place of its tests. Only the first page has them.
+    #[serde(default)]
+    pub rounds: Vec<ListedRound>,
+}
+
+/// A programme's round, as far as the caller may see its tests.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct ListedRound {
+    /// The round.
+    #[serde(flatten)]
+    pub name: RoundName,
+    /// The number of its tests.
+    pub tests: u32,
+    /// The names of their districts.
+    pub districts: Vec<String>,
+    /// When the first of them opens.
+    pub opens: i64,
+    /// When the last of them ends.
+    pub ends: i64,
+}
+
+/// What names a programme's round.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct RoundName {
+    /// The programme's short name.
+    pub programme: String,
+    /// The programme's title.
+    pub programme_title: String,
+    /// The round's number, such as `2` or `2.1`.
+    pub round: String,
+    /// The round's title.
+    pub title: String,
 }
 
 /// A test. For roles other than officer and auditor, `owner`, `colleagues`, `options` and `registered` are empty.
@@ -282,6 +320,9 @@ pub struct TestRow {
     /// Whether somebody who does not run it, such as a former colleague, could have printed slips that still work.
     #[serde(default)]
     pub has_exposed_slips: bool,
+    /// The round of a programme that it belongs to, if any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub round: Option<RoundName>,
 }
 
 /// A test, in the forms of the ordinary lists.

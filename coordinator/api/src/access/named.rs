@@ -87,6 +87,7 @@ const HARMLESS: &[&str] = &[
     "last_day",
     "marked",
     "moderate",
+    "need",
     "recent",
     "renew",
     "reuse",

@@ -3,7 +3,7 @@
 
 use ops_api::{
     access::examiners::{
-        Colleagues, GiveTest, ListTests, NewOwner, SetColleagues, SetTestOptions, TESTS_AT_ONCE,
+        Colleagues, GiveTest, ListTests, ListedRound, NewOwner, SetColleagues, SetTestOptions, TESTS_AT_ONCE,
         TestOptionsChange, TestRow,
     },
     prepare::exams::ExamStep,
@@ -18,6 +18,7 @@ struct List<'a> {
     corrections: String,
     listed: Vec<TestRow>,
     hidden: Vec<TestRow>,
+    rounds: Vec<ListedRound>,
     /// The value of `skip` for the link to older tests, or `None` if there are none.
     older: Option<u64>,
 }
@@ -54,6 +55,7 @@ pub(crate) async fn list(cx: Context) -> PageResult {
             corrections: super::mark::corrections::note(&cx).await?,
             listed,
             hidden,
+            rounds: found.rounds,
             older: (next < found.total).then_some(next),
         },
     )

@@ -56,7 +56,7 @@ impl Handler for ListExams {
             let listed = query::Listed::new(state, &caller);
             let recent = query::Recent::new(state, listed, now);
             let exams =
-                state.exams_where(|exam| listed.has_exam(exam) && (!self.recent || recent.has_exam(exam)));
+                state.exams_where(|exam| listed.shows_exam(exam) && (!self.recent || recent.has_exam(exam)));
             let mut seen = std::collections::BTreeMap::<_, Vec<_>>::new();
             for row in query::sittings(
                 state,

@@ -42,7 +42,11 @@ impl<'a> Listed<'a> {
 
     /// Returns the listed sittings, by number.
     pub(crate) fn sittings(self) -> impl Iterator<Item = &'a Sitting> {
-        self.state.sittings().filter(move |one| self.has_sitting(one))
+        let is_shown = move |one: &&Sitting| {
+            one.exam()
+                .map_or(self.has_sitting(one), |exam| self.shows_exam(exam))
+        };
+        self.state.sittings().filter(is_shown)
     }
 
     pub(crate) fn has_exam(self, exam: ExamId) -> bool {
@@ -53,6 +57,11 @@ impl<'a> Listed<'a> {
             }
             None => !self.state.is_examiners_exam(Some(exam)),
         }
+    }
+
+    /// Whether a list shows an exam. A round's tests are too many, so they are opened by their names alone.
+    pub(crate) fn shows_exam(self, exam: ExamId) -> bool {
+        self.has_exam(exam) && self.state.round_test(exam).is_none()
     }
 
     /// Like [`Self::has_exam`]. What belongs to no exam is the board's.

@@ -60,7 +60,22 @@ pub(super) fn list(list: &TestList) -> String {
         "test", "title", "examiner", "district", "opens", "people", "state",
     ];
     let rows = table(&header, list.tests.iter().map(row));
-    format!("{rows}\n{} of {}", list.tests.len(), list.total)
+    let tests = format!("{rows}\n{} of {}", list.tests.len(), list.total);
+    if list.rounds.is_empty() {
+        return tests;
+    }
+    let rounds = list.rounds.iter().map(|one| {
+        vec![
+            one.name.programme.clone(),
+            one.name.round.clone(),
+            one.name.title.clone(),
+            times::shown(one.opens),
+            times::shown(one.ends),
+            one.tests.to_string(),
+        ]
+    });
+    let header = ["programme", "round", "title", "opens", "ends", "tests"];
+    format!("{}\n\n{tests}", table(&header, rounds))
 }
 
 pub(super) fn explanations(all: &[QuestionExplanation]) -> String {

@@ -23,7 +23,7 @@ use state::{
 
 use crate::{
     Caller, Handler, Service, ServiceError, access::approvals, close::endings, exam_day::board_days, lookup,
-    query,
+    programmes::listed_rounds, query,
 };
 
 impl Handler for ListTests {
@@ -33,11 +33,12 @@ impl Handler for ListTests {
         let only = self.exam.map(|name| ExamId::of(&name.to_ascii_lowercase()));
         Ok(service.centre.read(|state| {
             let is_listed = |id: ExamId| {
-                may_open(state, &caller, id) && state.test(id).is_some_and(|test| scope.sees(test.district))
+                lookup::reaches(state, &caller, id)
+                    && state.test(id).is_some_and(|test| scope.sees(test.district))
             };
             let all = match only {
                 Some(id) => Vec::from_iter(state.exam(id).filter(|_| is_listed(id))),
-                None => state.exams_where(is_listed),
+                None => state.exams_where(|id| state.round_test(id).is_none() && is_listed(id)),
             };
             let page = all
                 .iter()
@@ -55,6 +56,10 @@ impl Handler for ListTests {
             TestList {
                 tests: rows.collect(),
                 total: all.len() as u64,
+                rounds: match (only, self.skip) {
+                    (None, None | Some(0)) => listed_rounds::newest(state, &caller, &scope),
+                    _ => Vec::new(),
+                },
             }
         }))
     }
@@ -71,7 +76,7 @@ impl Handler for FindTest {
                 .map(ExamId::of)
                 .or_else(|| state.sitting(sitting?)?.exam())
                 .or_else(|| state.sittings_on(paper?).filter_map(Sitting::exam).last())
-                .filter(|id| state.test(*id).is_some() && may_open(state, &caller, *id))?;
+                .filter(|id| state.test(*id).is_some() && lookup::reaches(state, &caller, *id))?;
             let papers: BTreeSet<PaperRef> = state.sittings_in(Some(id)).map(|one| one.paper).collect();
             Some(FoundTest {
                 exam: super::row(state, state.exam(id)?, now),
@@ -118,12 +123,6 @@ impl Handler for GiveTest {
     }
 }
 
-fn may_open(state: &State, caller: &Caller, exam: ExamId) -> bool {
-    caller
-        .examiner()
-        .is_none_or(|examiner| state.runs_test(examiner, exam))
-}
-
 /// Builds the part of a test's row that every role may see.
 fn brief_row(state: &State, exam: &Exam, test: &Test, now: Instant) -> TestRow {
     let row = super::row(state, exam, now);
@@ -147,6 +146,9 @@ fn brief_row(state: &State, exam: &Exam, test: &Test, now: Instant) -> TestRow {
         batches,
         step: row.step,
         is_hidden: row.is_hidden,
+        round: state
+            .round_test(exam.id())
+            .and_then(|place| listed_rounds::name(state, test.owner, place.round)),
         ..TestRow::default()
     }
 }

@@ -103,7 +103,11 @@ impl Handler for ListPapers {
                     && state
                         .test_bank_of(paper)
                         .is_some_and(|bank| bank.former.contains(&paper));
-                listed.has_paper(paper) && !is_replaced && (!self.recent || recent.has_paper(paper))
+                let is_copy = state.source_of_copy(paper).is_some();
+                listed.has_paper(paper)
+                    && !is_replaced
+                    && !is_copy
+                    && (!self.recent || recent.has_paper(paper))
             })
         }))
     }

@@ -3,6 +3,7 @@
 
 mod charter;
 mod people;
+mod progress;
 
 use serde_json::json;
 use state::examiners::ExaminerId;

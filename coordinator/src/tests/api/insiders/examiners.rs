@@ -9,7 +9,7 @@ mod doubts;
 mod ending;
 mod halls;
 mod mark_list;
-mod marks;
+pub(super) mod marks;
 mod own_banks;
 mod people;
 mod reports;

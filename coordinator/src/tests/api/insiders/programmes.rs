@@ -1,6 +1,7 @@
 //! Programmes, as their managers and trainers use them. This file has the set-up: a [`Board`] with its two officers and
 //! the districts mumbai and pune, and a programme with a manager who has signed in.
 
+mod certificates;
 mod charter;
 mod people;
 mod progress;

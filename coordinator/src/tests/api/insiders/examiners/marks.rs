@@ -2,7 +2,7 @@
 
 mod held;
 mod make_up;
-mod site;
+pub(crate) mod site;
 
 use protocol::ids::{DistrictId, Revision};
 use serde_json::{Value, json};

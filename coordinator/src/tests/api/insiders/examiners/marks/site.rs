@@ -21,9 +21,9 @@ use super::{Board, Held};
 const PATIENCE: Duration = Duration::from_mins(2);
 
 /// A candidate's number and access code.
-pub(super) type Slip = (u32, String);
+pub(in super::super::super) type Slip = (u32, String);
 
-pub(super) struct Site {
+pub(in super::super::super) struct Site {
     url: String,
     http: reqwest::Client,
     invitation: Invitation,
@@ -44,7 +44,7 @@ async fn relay(listener: TcpListener, to: SocketAddr) {
 }
 
 impl Site {
-    pub(super) async fn invited_by(board: &Board) -> Self {
+    pub(in super::super::super) async fn invited_by(board: &Board) -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let url = format!("http://{}", listener.local_addr().unwrap());
         let invited = board.post("ops", "portals", json!({ "url": url })).await.unwrap();
@@ -68,11 +68,11 @@ impl Site {
         }
     }
 
-    pub(super) async fn stop(self) {
+    pub(in super::super::super) async fn stop(self) {
         assert!(self.tasks.stop(PATIENCE).await.is_clean());
     }
 
-    pub(super) async fn get(&self, route: &str, slip: Option<&Slip>) -> String {
+    pub(in super::super::super) async fn get(&self, route: &str, slip: Option<&Slip>) -> String {
         let mut request = self.http.get(format!("{}/api/v1/{route}", self.url));
         if let Some((number, code)) = slip {
             request = request.header("Authorization", format!("Candidate {number} {code}"));
@@ -81,7 +81,11 @@ impl Site {
     }
 
     /// Signs in until the reply, which may be a refusal, is the expected one.
-    pub(super) async fn until(&self, slip: &Slip, is_expected: impl Fn(&Value) -> bool) -> Value {
+    pub(in super::super::super) async fn until(
+        &self,
+        slip: &Slip,
+        is_expected: impl Fn(&Value) -> bool,
+    ) -> Value {
         let began = tokio::time::Instant::now();
         loop {
             let reply = serde_json::from_str(&self.get("me", Some(slip)).await).unwrap();

@@ -42,6 +42,7 @@ pub(crate) fn all(site: &Site) -> Vec<Route> {
         on_one_pc(),
         the_banks(),
         a_programmes_list(),
+        planning_rounds(),
         for_a_class(),
         for_examiners(),
         the_programmes_charters(),
@@ -112,6 +113,20 @@ fn the_banks() -> Vec<Route> {
         Upload "/banks/{bank}/file", prepare::test_banks::SaveBank => test_banks::file::save;
         Get "/banks/parts/{part}", prepare::test_banks::ReadBank => test_banks::download;
         Post "/banks/{bank}/unshare", prepare::test_banks::UnshareBank => test_banks::unshare;
+    }
+}
+
+fn planning_rounds() -> Vec<Route> {
+    use crate::pages::programmes::rounds;
+    routes! {
+        Get "/programmes/{programme}/rounds/new", programmes::planning::PlanRound => rounds::new::page;
+        Upload "/programmes/{programme}/rounds/new", programmes::planning::PlanRoundFromFile => rounds::new::plan;
+        Get "/programmes/{programme}/rounds/{round}/move", programmes::planning::MoveRound => rounds::move_page;
+        Post "/programmes/{programme}/rounds/{round}/move", programmes::planning::MoveRound => rounds::move_round;
+        Get "/programmes/{programme}/rounds/{round}/cancel", programmes::planning::CancelRound => rounds::cancel_page;
+        Post "/programmes/{programme}/rounds/{round}/cancel", programmes::planning::CancelRound => rounds::cancel;
+        Get "/programmes/{programme}/rounds/{round}/repeat", programmes::planning::RepeatRound => rounds::repeat_page;
+        Post "/programmes/{programme}/rounds/{round}/repeat", programmes::planning::RepeatRound => rounds::repeat;
     }
 }
 

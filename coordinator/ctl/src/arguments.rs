@@ -104,6 +104,9 @@ pub(super) enum Command {
     /// Programmes, which hold the same tests for one long list of people
     #[command(subcommand)]
     Programme(crate::programmes::ProgrammeCommand),
+    /// Rounds, which give each batch of a programme the same test
+    #[command(subcommand)]
+    Round(crate::programmes::rounds::RoundCommand),
     /// The share of the marks by topic and by group, in closed tests or exams
     Report(ReportOptions),
     /// Exam centres and their halls

@@ -50,7 +50,7 @@ const GROUPS: [(&str, &[(&str, &str)]); 6] = [
     ("For everybody", &[
         ("login, logout, whoami", "Act in your own name"),
         ("test, report", "Hold your own tests; see marks by topic"),
-        ("programme", "Hold the same tests for one long list of people"),
+        ("programme, round", "Hold the same tests for one long list"),
         ("account, token", "Give people and programs access"),
         ("completion", "Complete commands in your shell"),
     ]),

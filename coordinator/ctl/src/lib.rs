@@ -176,6 +176,7 @@ async fn dispatch(
         Command::Coordinator(command) => machines::members::coordinator(command, client, output).await,
         Command::Exam(command) => prepare::exams::run(command, client, output).await,
         Command::Test(command) => prepare::class_tests::run(command, client, output).await,
+        Command::Round(command) => Box::pin(programmes::rounds::run(command, client, output)).await,
         Command::Programme(command) => programmes::run(command, client, output).await,
         Command::Report(options) => publish::reports::run(options, client, output).await,
         Command::Venue(command) => prepare::venues::run(command, client, output).await,

@@ -3,6 +3,9 @@
 pub(crate) mod certificates;
 mod charter;
 mod list;
+mod marks;
+mod progress;
+pub(crate) mod rounds;
 
 use std::path::PathBuf;
 

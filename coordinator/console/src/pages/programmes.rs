@@ -4,3 +4,4 @@ pub(crate) mod certificates;
 pub(crate) mod charter;
 pub(crate) mod list;
 pub(crate) mod progress;
+pub(crate) mod rounds;

@@ -1,7 +1,7 @@
 //! `parikshactl test`: what an examiner does with her own tests, from the list of names to the shown marks.
 
 mod arguments;
-mod create;
+pub(crate) mod create;
 mod held_marks;
 mod marks;
 pub(crate) mod view;

@@ -2,8 +2,8 @@
 //! sign-in slips. For a board's exam it takes only the basic settings, and continues on the exam's page.
 
 mod class_list;
-mod class_test;
-mod questions;
+pub(crate) mod class_test;
+pub(crate) mod questions;
 
 use ops_api::{
     DistrictRow,
@@ -148,7 +148,7 @@ pub(crate) async fn page(cx: Context) -> PageResult {
     Reply::page(heading(&cx), &blank)
 }
 
-fn bank_choice(bank: &BankRow) -> (String, Text) {
+pub(crate) fn bank_choice(bank: &BankRow) -> (String, Text) {
     let label = if bank.is_shared {
         t("new_exam.shared_bank")
     } else {

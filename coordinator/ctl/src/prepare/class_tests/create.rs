@@ -1,6 +1,6 @@
 //! `parikshactl test create`, which reads the files and leaves every decision to the centre.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use lists::{application_file::Options, class_file::ClassFile};
 use ops_api::prepare::{
@@ -10,7 +10,7 @@ use ops_api::prepare::{
     },
     paper_file,
     papers::ImportPaper,
-    test_banks::SaveBank,
+    test_banks::{BankSaved, SaveBank},
 };
 use protocol::choices::Electives;
 
@@ -22,7 +22,11 @@ use crate::{
     files,
     output::Output,
     prepare::{
-        papers::{input, test_banks},
+        import_flags::PaperFlags,
+        papers::{
+            input,
+            test_banks::{self, KeptKey},
+        },
         release::summary,
     },
     times,
@@ -32,7 +36,7 @@ pub(super) async fn run(options: CreateOptions, client: &Client, output: &Output
     let (listed, mut list) = people(&options, &Electives::new())?;
     warn_of_list(output, &list);
     let mut body = request(&options, listed, &client.zone().await?)?;
-    let mut file = question_file(&options)?;
+    let mut file = question_file(&options.file, &options.flags, options.new_bank)?;
     let mut checked = check(client, &body, file.as_ref(), output).await?;
     // A list's column of subjects is read only if the paper has electives, which only the check tells.
     if !checked.plan.electives.is_empty() && options.names.is_some() {
@@ -50,14 +54,7 @@ pub(super) async fn run(options: CreateOptions, client: &Client, output: &Output
         ));
     }
     if let Some((file, found)) = file.as_mut().zip(checked.bank.as_ref()) {
-        test_banks::settle(file, found, options.keep_key)?;
-        if found.gone() > 0 {
-            let otherwise = "keep the file as a bank of its own with --new-bank";
-            test_banks::agree_to_gone(file, found, (options.yes, otherwise), output)?;
-        } else if found.changes.as_ref().is_some_and(|changes| !changes.is_same) {
-            let approver = Approver::new(client, output).yes(options.yes);
-            approver.confirm("Replace the bank's file with this one?")?;
-        }
+        agree_to_bank(file, found, (options.keep_key, options.yes), client, output)?;
     }
     body.may_rename = body.name.replace(checked.plan.name).is_none();
     let created = if let Some(file) = &file {
@@ -161,15 +158,6 @@ fn request(
     } else {
         None
     };
-    let draw = options.blueprint.as_deref().map(|file| {
-        let rows = import::blueprint::read(&files::read_input(file)?)
-            .map_err(|errors| Failure::input("the blueprint cannot be read", errors))?;
-        Ok::<_, Failure>(ClassDraw {
-            rows,
-            penalty: None,
-            reuse: options.reuse,
-        })
-    });
     let now = times::now_ms();
     let start = |at: &times::Moment| {
         at.resolve_ms(zone, now).map(|opens| BatchStart {
@@ -185,7 +173,7 @@ fn request(
         district: options.district.clone(),
         people,
         questions,
-        draw: draw.transpose()?,
+        draw: draw(options.blueprint.as_deref(), options.reuse)?,
         opens: starts.first().map_or(now, |first| first.opens),
         starts,
         minutes: options.minutes,
@@ -232,11 +220,15 @@ pub(super) fn read_list(path: &Path, options: &Options, offered: &Electives) -> 
 }
 
 /// Reads the file of questions, if the command names one.
-fn question_file(options: &CreateOptions) -> Result<Option<SaveBank>, Failure> {
-    if options.file.is_empty() {
+pub(crate) fn question_file(
+    paths: &[PathBuf],
+    flags: &PaperFlags,
+    is_new_bank: bool,
+) -> Result<Option<SaveBank>, Failure> {
+    if paths.is_empty() {
         return Ok(None);
     }
-    let (input, flags) = (input::read_all(&options.file, None)?, &options.flags);
+    let input = input::read_all(paths, None)?;
     let language = input.language(flags).to_owned();
     let (format, body) = paper_file::joined(input.format.id(), input.bytes.into(), &flags.decisions());
     let file = ImportPaper {
@@ -253,7 +245,40 @@ fn question_file(options: &CreateOptions) -> Result<Option<SaveBank>, Failure> {
         body,
     };
     Ok(Some(SaveBank {
-        recognise: !options.new_bank,
+        recognise: !is_new_bank,
         ..file.into()
     }))
+}
+
+/// Reads the blueprint, if the command names one.
+pub(crate) fn draw(blueprint: Option<&Path>, reuse: bool) -> Result<Option<ClassDraw>, Failure> {
+    let read = |file| {
+        let rows = import::blueprint::read(&files::read_input(file)?)
+            .map_err(|errors| Failure::input("the blueprint cannot be read", errors))?;
+        Ok(ClassDraw {
+            rows,
+            penalty: None,
+            reuse,
+        })
+    };
+    blueprint.map(read).transpose()
+}
+
+/// Settles the doubts about a file that is drawn from, and asks before it replaces its bank's file.
+pub(crate) fn agree_to_bank(
+    file: &mut SaveBank,
+    found: &BankSaved,
+    (keep_key, yes): (Option<KeptKey>, bool),
+    client: &Client,
+    output: &Output,
+) -> Result<(), Failure> {
+    test_banks::settle(file, found, keep_key)?;
+    if found.gone() > 0 {
+        let otherwise = "keep the file as a bank of its own with --new-bank";
+        test_banks::agree_to_gone(file, found, (yes, otherwise), output)?;
+    } else if found.changes.as_ref().is_some_and(|changes| !changes.is_same) {
+        let approver = Approver::new(client, output).yes(yes);
+        approver.confirm("Replace the bank's file with this one?")?;
+    }
+    Ok(())
 }

@@ -119,7 +119,7 @@ pub(super) async fn answer(mut cx: Context) -> PageResult {
 }
 
 /// Returns the draw that the form's numbers ask of these units.
-fn draw_of(form: &Form, units: Vec<BlueprintRow>) -> Result<Option<ClassDraw>, ServiceError> {
+pub(crate) fn draw_of(form: &Form, units: Vec<BlueprintRow>) -> Result<Option<ClassDraw>, ServiceError> {
     let typed = Units::read(form, units, 1)?.blueprint(form)?;
     Ok(typed.map(|typed| ClassDraw {
         rows: typed.rows,

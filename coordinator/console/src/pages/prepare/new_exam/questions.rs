@@ -15,19 +15,19 @@ use crate::{
 };
 
 /// In the field `bank`, this comes before the short name of an earlier test.
-pub(super) const SAME_AS: &str = "same:";
+pub(crate) const SAME_AS: &str = "same:";
 
 /// The maximum length of a question bank's title, which is taken from its file's name. It is short enough to fit into a
 /// paper's title in any writing system.
 const NAME_CHARS_MAX: usize = 80;
 
-pub(super) enum Questions {
+pub(crate) enum Questions {
     File(Box<Upload>),
     Sealed(ClassQuestions),
 }
 
 impl Questions {
-    pub(super) async fn read(form: &Form) -> Result<Self, ServiceError> {
+    pub(crate) async fn read(form: &Form) -> Result<Self, ServiceError> {
         let Some(bank) = form.get::<Option<String>>("bank")? else {
             return Ok(Self::File(Upload::read(form).await?.into()));
         };
@@ -38,7 +38,7 @@ impl Questions {
     }
 
     /// Returns `None` for a file, which is sealed only when the test is created.
-    pub(super) fn sealed(&self) -> Option<ClassQuestions> {
+    pub(crate) fn sealed(&self) -> Option<ClassQuestions> {
         match self {
             Self::File(_) => None,
             Self::Sealed(sealed) => Some(sealed.clone()),
@@ -46,7 +46,7 @@ impl Questions {
     }
 
     /// A sealed bank's counts include its used questions only with `reuse`.
-    pub(super) async fn check(&self, cx: &Context, reuse: bool) -> Result<Findings, ServiceError> {
+    pub(crate) async fn check(&self, cx: &Context, reuse: bool) -> Result<Findings, ServiceError> {
         let mut found = Findings {
             is_whole: true,
             ..Findings::default()
@@ -70,7 +70,7 @@ impl Questions {
     }
 
     /// Returns the form's file as the bank of this test. Returns `None` for questions that are sealed already.
-    pub(super) fn as_bank(
+    pub(crate) fn as_bank(
         &self,
         form: &Form,
         plan: &ClassTestPlan,

@@ -7,6 +7,7 @@ mod contents;
 mod install;
 mod opened;
 mod shelf;
+mod test_entries;
 mod test_index;
 mod uploads;
 

@@ -2,12 +2,16 @@
 //! [`Library`] when it is needed. No test is in the portal's own catalogue, and so none is in a public view.
 
 use std::{
-    fs, io,
+    fs::{self, File},
+    io,
+    os::unix::fs::MetadataExt as _,
     path::{Path, PathBuf},
 };
 
+use daemon::{Clock as _, SystemClock};
 use portal_format::{FileName, is_exam_name};
 use protocol::time::Instant;
+use serde::{Deserialize, Serialize};
 use store::whole_file;
 
 use super::{InstallError, Installed, Library};
@@ -16,9 +20,19 @@ use crate::{
     disk::Disk,
 };
 
+/// File systems round times, so a folder that has changed this recently could change again and keep its time.
+const SETTLED_AFTER_MS: u64 = 1_000;
+
+/// A fingerprint of a test's folder. It changes whenever a file in it is added, replaced, removed or marked as damaged.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Stamp {
+    inode: u64,
+    changed_ms: i64,
+}
+
 pub(crate) struct TestShelf {
     data: DataDirectory,
-    board_key: String,
+    pub(super) board_key: String,
     /// How often a test's folder was opened.
     #[cfg(test)]
     pub(crate) opened: std::sync::atomic::AtomicUsize,
@@ -50,6 +64,35 @@ impl TestShelf {
         Ok(names)
     }
 
+    /// Returns `None` if the folder cannot be read, or has only just changed.
+    pub(super) fn stamp(&self, exam: &str) -> Option<Stamp> {
+        let folder = fs::metadata(self.data.tests().join(exam)).ok()?;
+        let changed_ms = folder
+            .ctime()
+            .saturating_mul(1000)
+            .saturating_add(folder.ctime_nsec() / 1_000_000);
+        (SystemClock.wall_ms().abs_diff(changed_ms) > SETTLED_AFTER_MS).then_some(Stamp {
+            inode: folder.ino(),
+            changed_ms,
+        })
+    }
+
+    /// Changes the stamp of a test in which a file was damaged in place.
+    pub(super) fn touch(&self, exam: &str) -> io::Result<()> {
+        if_present(File::open(self.data.tests().join(exam)))?.map_or(Ok(()), |folder| {
+            folder.set_modified(folder.metadata()?.modified()?)
+        })
+    }
+
+    pub(super) fn index_path(&self) -> PathBuf {
+        self.data.tests().join(".index")
+    }
+
+    pub(super) fn save_index(&self, file: &[u8]) -> io::Result<()> {
+        whole_file::replace(&self.index_path(), file)?;
+        self.data.chown_to_owner(&self.index_path())
+    }
+
     /// Copies a file from a USB drive into its test's folder, or into `main` if it is no test's. Call
     /// [`Self::announce_change`] after the last file.
     pub(crate) fn import(
@@ -71,7 +114,11 @@ impl TestShelf {
     pub(crate) fn check_all(&self) -> io::Result<Vec<(FileName, Result<(), String>)>> {
         let mut all = Vec::new();
         for exam in self.names()? {
-            all.extend(self.library(&exam)?.check_all());
+            let own = self.library(&exam)?.check_all();
+            if own.iter().any(|(_, checked)| checked.is_err()) {
+                self.touch(&exam)?;
+            }
+            all.extend(own);
         }
         if all.iter().any(|(_, checked)| checked.is_err()) {
             self.announce_change()?;
@@ -79,7 +126,7 @@ impl TestShelf {
         Ok(all)
     }
 
-    /// Makes a running portal read all tests again, after another process has changed some.
+    /// Makes a running portal look for the tests that another process has changed.
     pub(crate) fn announce_change(&self) -> io::Result<()> {
         if !self.data.tests().is_dir() {
             return Ok(());

@@ -196,11 +196,11 @@ fn a_damaged_test_is_asked_for_again() {
     assert_eq!(listed(&portal), 1);
 }
 
-/// Stores `count` tests of 40 people. Each person has a pre-test and a post-test.
-fn fill(data: &DataDirectory, centre: &mut Centre, count: u32) {
-    for test in 0..count {
+/// Stores `rounds` rounds of `groups` tests, each for 40 people.
+fn fill(data: &DataDirectory, centre: &mut Centre, rounds: u32, groups: u32) {
+    for test in 0..rounds * groups {
         centre.exam = format!("test-{test}").leak();
-        let people = (0..40).map(|place| (CandidateId(test / 2 * 40 + place + 1), code(1)));
+        let people = (0..40).map(|place| (CandidateId(test % groups * 40 + place + 1), code(1)));
         centre.codes = people.collect();
         let folder = data.tests().join(centre.exam);
         fs::create_dir_all(&folder).unwrap();
@@ -211,56 +211,77 @@ fn fill(data: &DataDirectory, centre: &mut Centre, count: u32) {
     }
 }
 
-/// `PARIKSHA_FULL=1` takes 20,000 tests. Run it with `--nocapture` for the times.
+fn resident_megabytes() -> u64 {
+    let pages = fs::read_to_string("/proc/self/statm").unwrap();
+    pages.split(' ').nth(1).unwrap().parse::<u64>().unwrap() / 256
+}
+
+/// `PARIKSHA_FULL=1` takes ten years of a programme. Run it with `--nocapture` for the times.
 #[test]
-fn a_sign_in_opens_only_that_persons_tests_however_many_there_are() {
-    let many = if std::env::var_os("PARIKSHA_FULL").is_some() {
-        20_000
-    } else {
-        60
-    };
-    for count in [10, many] {
-        let (folder, mut centre) = (tempfile::tempdir().unwrap(), Centre::new(1));
-        let data = DataDirectory(folder.path().into());
-        fill(&data, &mut centre, count);
-        let (clock, began_us) = (ManualClock::at_wall_ms(START.0), SystemClock.monotonic_us());
-        let portal = Portal::open(
-            &data,
-            centre.invitation(),
-            &PortalSettings::default(),
-            Arc::new(clock),
-        )
-        .unwrap();
-        let (opened, started_us) = (&portal.tests.shelf.opened, SystemClock.monotonic_us());
-        opened.store(0, Relaxed);
-
-        let credentials = Credentials {
-            visitor: Visitor {
-                network: IpAddr::from(Ipv4Addr::LOCALHOST).into(),
-                stamp: None,
-            },
-            candidate: CandidateId(41),
-            code: code(1),
-        };
-        for _ in 0..100 {
-            assert_eq!(portal.my_exams(&credentials).unwrap().len(), 2);
-        }
-        println!(
-            "{count} tests: the start took {} ms, and a sign-in {} µs",
-            (started_us - began_us) / 1000,
-            (SystemClock.monotonic_us() - started_us) / 100
+fn a_start_and_a_sign_in_open_only_the_tests_that_they_need() {
+    let is_full = std::env::var_os("PARIKSHA_FULL").is_some();
+    let (rounds, groups) = if is_full { (120, 1000) } else { (3, 10) };
+    let (folder, mut centre) = (tempfile::tempdir().unwrap(), Centre::new(1));
+    let data = DataDirectory(folder.path().into());
+    fill(&data, &mut centre, rounds, groups);
+    let start = |what: &str| {
+        let (clock, settings) = (
+            Arc::new(ManualClock::at_wall_ms(START.0)),
+            PortalSettings::default(),
         );
-        portal.tend();
-        assert!(serde_json::to_vec(&portal.status()).unwrap().len() < 500);
-        assert_eq!(opened.load(Relaxed), 200);
+        let (began_ms, megabytes) = (SystemClock.monotonic_ms(), resident_megabytes());
+        let portal = Portal::open(&data, centre.invitation(), &settings, clock).unwrap();
+        let opened = portal.tests.shelf.opened.swap(0, Relaxed);
+        let (took_ms, more) = (
+            SystemClock.monotonic_ms() - began_ms,
+            resident_megabytes().saturating_sub(megabytes),
+        );
+        println!("a start {what} opened {opened} tests, and took {took_ms} ms and {more} MB");
+        (portal, opened as u32)
+    };
+    let (_first, opened) = start("without an index");
+    assert_eq!(opened, rounds * groups);
+    eventually(|| start("soon after").1 == 0);
+    let (portal, _) = start("with an index");
 
-        let (mut listed, mut after) = (0, None::<String>);
-        loop {
-            let mut page = portal.tests.page(after.as_deref());
-            listed += page.len();
-            let Some((last, _)) = page.pop_last() else { break };
-            after = Some(last);
-        }
-        assert_eq!(listed, count as usize);
+    let credentials = Credentials {
+        visitor: Visitor {
+            network: IpAddr::from(Ipv4Addr::LOCALHOST).into(),
+            stamp: None,
+        },
+        candidate: CandidateId(41),
+        code: code(1),
+    };
+    let began_us = SystemClock.monotonic_us();
+    for _ in 0..10 {
+        assert_eq!(portal.my_exams(&credentials).unwrap().len(), rounds as usize);
+    }
+    println!(
+        "a sign-in with {rounds} tests took {} µs",
+        (SystemClock.monotonic_us() - began_us) / 10
+    );
+    portal.tend();
+    assert!(serde_json::to_vec(&portal.status()).unwrap().len() < 500);
+    assert_eq!(portal.tests.shelf.opened.load(Relaxed), 10 * rounds as usize);
+    let (mut listed, mut after) = (0, None::<String>);
+    loop {
+        let mut page = portal.tests.page(after.as_deref());
+        listed += page.len() as u32;
+        let Some((last, _)) = page.pop_last() else { break };
+        after = Some(last);
+    }
+    assert_eq!(listed, rounds * groups);
+
+    // The index hides nothing that happened while the portal was off.
+    fs::remove_dir_all(data.tests().join("test-1")).unwrap();
+    fs::remove_file(data.tests().join("test-2/test-2.marks.portal")).unwrap();
+    let (portal, opened) = start("after a loss");
+    assert_eq!((opened, portal.tests.status().count as u32), (1, listed - 2));
+    assert_eq!(portal.my_exams(&credentials).unwrap().len(), rounds as usize - 1);
+    if !is_full {
+        let mut index = fs::read(data.tests().join(".index")).unwrap();
+        index[50] ^= 1;
+        fs::write(data.tests().join(".index"), index).unwrap();
+        assert_eq!(start("with a damaged index").1, listed - 1);
     }
 }

@@ -90,6 +90,7 @@ pub(crate) async fn page(cx: Context) -> PageResult {
     let last = rounds.iter().find(|one| one.round == after).or(rounds.first());
     let blank = Blank {
         proposed: match (last, banks.as_slice()) {
+            _ if cx.form.has("bank") => cx.form.text("bank"),
             (Some(last), _) => format!("{SAME_AS}{}", last.round),
             (None, [(only, _)]) => only.clone(),
             (None, _) => String::new(),

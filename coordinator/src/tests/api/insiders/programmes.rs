@@ -5,6 +5,7 @@ mod certificates;
 mod charter;
 mod people;
 mod progress;
+mod rounds;
 
 use serde_json::json;
 use state::examiners::ExaminerId;

@@ -221,8 +221,7 @@ impl Service {
     pub fn has_examiners(&self) -> bool {
         self.centre.read(|state| {
             let mut accounts = state.accounts().filter(|one| !one.is_removed);
-            accounts.any(|one| one.profile.is_examiner())
-                || state.tests().any(|(exam, _)| state.is_examiners_exam(Some(exam)))
+            accounts.any(|one| one.profile.is_examiner()) || state.has_examiners_tests()
         })
     }
 

@@ -97,9 +97,9 @@ pub(crate) fn papers(state: &State, is_wanted: impl Fn(protocol::ids::PaperRef) 
         is_in_bank: state.is_in_bank(paper),
         draw: state.draw_of(paper),
     };
-    state
-        .papers()
-        .filter(|(paper, _)| is_wanted(*paper))
+    let wanted = state.paper_refs().filter(|paper| is_wanted(*paper));
+    wanted
+        .filter_map(|paper| Some((paper, state.paper(paper)?)))
         .map(row)
         .collect()
 }

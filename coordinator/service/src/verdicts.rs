@@ -72,7 +72,7 @@ pub(crate) async fn is_open(
     let (is_sealed, sittings) = service.centre.read(|state| {
         // Reusing a closed exam's paper for a batch, outside any exam, does not seal its key again.
         let is_by_batch = state.exam_of_paper(paper).is_none();
-        let sittings = state.sittings().filter(|one| is_by_batch && one.paper == paper);
+        let sittings = state.sittings_on(paper).filter(|_| is_by_batch);
         (
             state.sealed_by_exam(paper).is_some(),
             sittings.map(|one| one.id).collect(),

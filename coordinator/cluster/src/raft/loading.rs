@@ -98,18 +98,14 @@ impl Centre {
         // Retry, because a reader, such as a preview, may still pin the sitting in memory. A sitting that shares its
         // logs with an open sitting is left to the periodic eviction.
         const TRIES: u32 = 60;
-        let (mut seen, mut tries_left) = (0, 0);
+        let (mut seen, mut tries_left) = (None, 0);
         loop {
             tokio::time::sleep(PAGE_TICK).await;
-            let (signed, is_loaded) = self.read(|state| {
-                let signed = || state.all_editions().filter(|(_, row)| row.signature().is_some());
-                let mut closed = signed().flat_map(|(_, row)| &row.edition.sittings);
-                (signed().count(), closed.any(|id| state.holds_attempts(*id)))
-            });
-            if std::mem::replace(&mut seen, signed) != signed {
-                tries_left = TRIES;
+            let newest = self.read(state::State::newest_loaded_closing);
+            if seen < newest {
+                (seen, tries_left) = (newest, TRIES);
             }
-            tries_left = if is_loaded {
+            tries_left = if newest.is_some() {
                 tries_left.saturating_sub(1)
             } else {
                 0

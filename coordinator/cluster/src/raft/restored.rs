@@ -229,7 +229,7 @@ fn restored(
         holds: format!(
             "candidates {}, papers {}, sittings {}, answers {answers}",
             state.people_by_district().values().sum::<u64>() as usize,
-            state.papers().count(),
+            state.paper_refs().count(),
             state.sittings().count()
         ),
     })

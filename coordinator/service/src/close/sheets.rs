@@ -93,7 +93,9 @@ impl Sheets {
     /// not hold up the others.
     async fn finish_pending(&self) -> bool {
         let pending: Vec<_> = self.centre.read(|state| {
-            let writing = state.all_editions().filter(|(exam, row)| {
+            let exams = state.live_exams().into_iter();
+            let last = exams.filter_map(|exam| Some((exam, state.editions(exam).next_back()?)));
+            let writing = last.filter(|(exam, row)| {
                 row.stage == Stage::Writing && state.edition_to_take_back(*exam).is_none()
             });
             writing.map(|(exam, row)| (exam, row.edition.clone())).collect()

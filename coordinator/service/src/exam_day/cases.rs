@@ -175,9 +175,7 @@ fn open_in<'a>(state: &'a State, sitting: &'a Sitting, now: Instant) -> impl Ite
 
 /// Returns the sittings that can have cases. The board decides nothing in an examiner's test.
 fn originals(state: &State) -> impl Iterator<Item = &Sitting> {
-    state
-        .originals()
-        .filter(|one| !state.is_examiners_exam(one.exam()))
+    state.board_originals()
 }
 
 fn is_recent(state: &State, sitting: &Sitting, now: Instant) -> bool {

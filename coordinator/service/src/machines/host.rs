@@ -39,7 +39,7 @@ impl Handler for GetHostStatus {
         let mut restart_blockers = Vec::from_iter(sits.then_some(RestartBlocker::Sitting));
         restart_blockers.extend(service.centre.read(|state| {
             let held = state
-                .sittings()
+                .active_sittings()
                 .filter(|sitting| state.delays_upkeep(sitting))
                 .flat_map(|sitting| state.all_terms(sitting))
                 .filter(state::Terms::takes_place);

@@ -269,7 +269,8 @@ pub(crate) fn current_exams(
     id: CandidateId,
     now: Instant,
 ) -> Result<Vec<ExamId>, ServiceError> {
-    let (all, timetable) = (state.exams_of(id), state.timetable());
+    let all = state.exams_of(id);
+    let timetable = state.timetable_of(all.iter().flat_map(|exam| state.sittings_in(Some(*exam))));
     let Some(newest) = all.last() else {
         return Err(match state.entrants(id).next() {
             Some(_) => ServiceError::conflict(format!(

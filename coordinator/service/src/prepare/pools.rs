@@ -57,7 +57,7 @@ impl Pool {
         if let Self::Examiner(owner) = self {
             return state.papers_of_examiner(owner).collect();
         }
-        let all = state.papers().map(|(paper, _)| paper);
+        let all = state.paper_refs();
         all.filter(|paper| Self::of_paper(state, *paper) == self)
             .collect()
     }

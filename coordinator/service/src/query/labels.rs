@@ -23,7 +23,7 @@ impl<'a> Labels<'a> {
             .iter()
             .filter(|one| Listed::for_board(state).has_sitting(one));
         let wanted: BTreeSet<_> = compared.map(|one| exam_title(state, one)).collect();
-        let all = state.unsorted_exams().map(Some).chain([None]);
+        let all = state.board_exams().map(|exam| state.exam(exam)).chain([None]);
         let mut owners = HashMap::new();
         if wanted.is_empty() {
             return Self { state, owners };
@@ -31,7 +31,6 @@ impl<'a> Labels<'a> {
         for (exam, title) in all
             .map(|exam| (exam, exam.map(|exam| exam.settings.title.as_str())))
             .filter(|(_, title)| wanted.contains(title))
-            .filter(|(exam, _)| !state.is_examiners_exam(exam.map(state::exam::Exam::id)))
         {
             for one in state.sittings_in(exam.map(state::exam::Exam::id)) {
                 let id = original(state, one);

@@ -46,7 +46,15 @@ impl<'a> Listed<'a> {
             one.exam()
                 .map_or(self.has_sitting(one), |exam| self.shows_exam(exam))
         };
-        self.state.sittings().filter(is_shown)
+        self.possible_sittings().filter(is_shown)
+    }
+
+    /// Returns the sittings that may be listed, by number. The board's lists need not read the tests of all years.
+    pub(crate) fn possible_sittings(self) -> Box<dyn DoubleEndedIterator<Item = &'a Sitting> + 'a> {
+        match self.examiner {
+            Some(_) => Box::new(self.state.sittings()),
+            None => Box::new(self.state.board_sittings()),
+        }
     }
 
     pub(crate) fn has_exam(self, exam: ExamId) -> bool {

@@ -27,7 +27,10 @@ pub(crate) struct Recent<'a> {
 impl<'a> Recent<'a> {
     /// Counts only the `listed` sittings, so that nobody's tests push anybody else's exams out of a list.
     pub(crate) fn new(state: &'a State, listed: Listed<'_>, now: Instant) -> Self {
-        let mut newest = state.sittings().rev().filter(|one| listed.has_sitting(one));
+        let mut newest = listed
+            .possible_sittings()
+            .rev()
+            .filter(|one| listed.has_sitting(one));
         Self {
             state,
             first: newest.nth(NEWEST - 1).map_or(SittingId(0), |one| one.id),

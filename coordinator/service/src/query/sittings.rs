@@ -21,7 +21,7 @@ const COUNTED_FOR_MS: i64 = 12 * 3_600_000;
 /// Returns the sittings that have not closed, or closed within `COUNTED_FOR_MS`.
 pub(crate) fn counted_sittings(state: &State, now: Instant) -> impl Iterator<Item = &Sitting> {
     state
-        .sittings()
+        .board_sittings()
         .filter(move |sitting| is_counted(state, sitting, now))
 }
 

@@ -1,6 +1,8 @@
 //! Finds the sittings of one exam or paper through indexes, without scanning those of all years. Results are ordered by
 //! sitting number.
 
+use std::collections::BTreeSet;
+
 use protocol::{
     exam::ExamId,
     ids::{PaperId, PaperRef, SittingId},
@@ -39,6 +41,23 @@ impl State {
     /// Returns the exams that are no examiner's test, in no meaningful order.
     pub fn board_exams(&self) -> impl Iterator<Item = ExamId> {
         self.registry.active.exams.iter().copied()
+    }
+
+    /// Returns the exams in which the leader may have work: all except the retired tests, unless their answers or their
+    /// answer sheets were outstanding lately.
+    pub fn live_exams(&self) -> BTreeSet<ExamId> {
+        let active = &self.registry.active;
+        let lingering = active
+            .lingering
+            .0
+            .iter()
+            .filter_map(|id| self.sitting(*id)?.exam());
+        active
+            .exams
+            .union(&active.tests)
+            .copied()
+            .chain(lingering)
+            .collect()
     }
 
     /// Whether any examiner has ever had a test.

@@ -133,6 +133,12 @@ impl State {
             .filter(|one| self.registry.original_of(one.id) == one.id)
     }
 
+    /// Like [`Self::originals`], without examiners' tests.
+    pub fn board_originals(&self) -> impl Iterator<Item = &Sitting> {
+        self.board_sittings()
+            .filter(|one| self.registry.original_of(one.id) == one.id)
+    }
+
     /// The reserves of a sitting, the oldest first.
     pub fn reserves_of(&self, original: SittingId) -> impl Iterator<Item = &Sitting> {
         self.registry.reserves_of(original)

@@ -1,7 +1,10 @@
 //! The leader's task that closes tests by themselves, and then shows their marks without the key. It uses the ordinary
 //! operations under the owner's name, and remembers nothing that a new leader would need.
 
-use std::{collections::BTreeMap, time::Duration};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
 
 use cluster::clock::Confidence;
 use daemon::{CancellationToken, Clock as _};
@@ -19,10 +22,10 @@ use crate::{Caller, Handler as _, Service, ServiceError, close::closings::condit
 
 /// How often the watched tests are looked at.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
-/// How often all tests are searched for those that have a step to take.
+/// How often the current tests are searched for those that have a step to take.
 const SEARCH_EVERY_MS: u64 = 10_000;
 /// The most tests that take a step at once. With `STEP_WITHIN`, it keeps a stuck test from holding up the others.
-const AT_ONCE: usize = 8;
+const AT_ONCE: usize = 32;
 const STEP_WITHIN: Duration = Duration::from_mins(1);
 /// The pause after a step that failed. It doubles with each further failure.
 const RETRY_MS_MIN: u64 = 2_000;
@@ -32,6 +35,9 @@ const RETRY_MS_MAX: u64 = 5 * 60_000;
 #[derive(Default)]
 struct Watch {
     tests: BTreeMap<ExamId, Watched>,
+    /// The tests that this turn has not looked at yet. A turn begins with a tick, and goes on whenever a step ends, so
+    /// a round's thousand tests neither wait for further ticks nor behind those that cannot close yet.
+    turn: Vec<ExamId>,
     next_search_ms: u64,
     last_ruling: u32,
 }
@@ -56,9 +62,13 @@ pub(crate) async fn run(service: Service, stop: CancellationToken) {
                 _ = ticks.tick() => None,
                 Some(finished) = busy.next() => Some(finished),
             };
-            if let Some((exam, outcome)) = finished {
-                watch.finish(exam, &outcome, service.clock.monotonic_ms());
-            } else if service.centre.is_leader() && service.clock.confidence() == Confidence::Confirmed {
+            let is_acting = service.centre.is_leader() && service.clock.confidence() == Confidence::Confirmed;
+            match finished {
+                Some((exam, outcome)) => watch.finish(exam, &outcome, service.clock.monotonic_ms()),
+                None if is_acting => watch.tick(&service),
+                None => {}
+            }
+            if is_acting {
                 for (exam, step, owner) in watch.start_due(&service, AT_ONCE - busy.len()) {
                     busy.push(take_in_time(service.clone(), exam, step, owner));
                 }
@@ -69,12 +79,12 @@ pub(crate) async fn run(service: Service, stop: CancellationToken) {
 }
 
 impl Watch {
-    /// Notes a running step for at most `count` tests, and returns each with that step and its owner.
-    fn start_due(&mut self, service: &Service, count: usize) -> Vec<(ExamId, Step, Caller)> {
+    /// Updates the watched tests, and begins a turn unless one is going on.
+    fn tick(&mut self, service: &Service) {
         let (now, now_ms) = (service.now(), service.clock.monotonic_ms());
         if self.next_search_ms <= now_ms {
-            self.next_search_ms = now_ms + SEARCH_EVERY_MS;
             service.centre.read(|state| self.search(state, now));
+            self.next_search_ms = now_ms + SEARCH_EVERY_MS;
         }
         // A test whose keys disagree tries again as soon as its owner may have chosen.
         let last_ruling = service.centre.read(State::last_ruling);
@@ -83,12 +93,24 @@ impl Watch {
                 (watched.pause_ms, watched.next_try_ms) = (0, 0);
             }
         }
-        let mut due = Vec::new();
-        let idle = self.tests.iter_mut().filter(|(_, one)| one.running.is_none());
-        for (&exam, watched) in idle.filter(|(_, one)| one.next_try_ms <= now_ms) {
-            if due.len() == count {
-                break;
-            }
+        if self.turn.is_empty() {
+            let idle = self
+                .tests
+                .iter()
+                .filter(|(_, one)| one.running.is_none() && one.next_try_ms <= now_ms);
+            self.turn = idle.map(|(exam, _)| *exam).collect();
+        }
+    }
+
+    /// Notes a running step for at most `count` tests, and returns each with that step and its owner.
+    fn start_due(&mut self, service: &Service, count: usize) -> Vec<(ExamId, Step, Caller)> {
+        let (mut due, now) = (Vec::new(), service.now());
+        while due.len() < count
+            && let Some(exam) = self.turn.pop()
+        {
+            let Some(watched) = self.tests.get_mut(&exam) else {
+                continue;
+            };
             let found = service.centre.read(|state| {
                 let step =
                     automatic::next_step(state, exam, now).filter(|step| Some(*step) != watched.shown)?;
@@ -103,8 +125,15 @@ impl Watch {
 
     fn search(&mut self, state: &State, now: Instant) {
         let mut before = std::mem::take(&mut self.tests);
-        for (exam, test) in state.tests() {
-            if test.options.closes_itself && automatic::next_step(state, exam, now).is_some() {
+        // Only the first search reads the tests of all years.
+        let exams: BTreeSet<ExamId> = if self.next_search_ms == 0 {
+            state.tests().map(|(exam, _)| exam).collect()
+        } else {
+            before.keys().copied().chain(state.live_exams()).collect()
+        };
+        for exam in exams {
+            let closes_itself = state.test(exam).is_some_and(|test| test.options.closes_itself);
+            if closes_itself && automatic::next_step(state, exam, now).is_some() {
                 self.tests.insert(exam, before.remove(&exam).unwrap_or_default());
             }
         }

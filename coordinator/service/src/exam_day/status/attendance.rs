@@ -77,9 +77,7 @@ impl Attendance {
                     .iter()
                     .any(|site| site.write_off.is_none())
             };
-            let all = state
-                .originals()
-                .filter(|one| !state.is_examiners_exam(one.exam()));
+            let all = state.board_originals();
             all.filter(|one| is_counted(state, one, now) || is_awaited(one))
                 .cloned()
                 .collect()

@@ -98,8 +98,8 @@ pub(super) fn of_district(
 
 fn unreleased(state: &State, now: Instant) -> impl Iterator<Item = Alarm> {
     state
-        .active_sittings()
-        .filter(|sitting| !state.is_released(sitting.paper) && !state.is_examiners_exam(sitting.exam()))
+        .board_sittings()
+        .filter(|sitting| !state.is_released(sitting.paper))
         .filter_map(move |sitting| {
             let first = state
                 .all_terms(sitting)

@@ -198,7 +198,7 @@ pub(super) fn check_free(
     people: &[Person],
     batches: &[PlannedBatch],
 ) -> Result<(), ServiceError> {
-    let timetable = state.timetable();
+    let timetable = state.timetable_for(exam);
     let all = batches
         .iter()
         .flat_map(|batch| batch.people.iter().map(move |place| (batch, &people[*place])));

@@ -60,7 +60,11 @@ fn known_to_examiners(state: &State) -> Vec<(PaperRef, String)> {
         let all = bank.all_papers().into_iter();
         found.extend(all.map(|paper| (paper, format!("the shared bank “{}”", bank.file.title))));
     }
-    for (paper, _) in state.papers() {
+    // A round's copies have the questions of their source.
+    for paper in state
+        .paper_refs()
+        .filter(|paper| state.source_of_copy(*paper).is_none())
+    {
         if let Pool::Examiner(examiner) = Pool::of_paper(state, paper) {
             let name = state.examiner_name(examiner);
             let place = match state.sittings_on(paper).find_map(Sitting::exam_name) {

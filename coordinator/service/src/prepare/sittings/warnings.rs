@@ -92,8 +92,8 @@ fn surroundings(state: &State, plan: &Sitting, now: Instant) -> Vec<PlanWarning>
     let mut warnings = Vec::new();
     if state.is_released(plan.paper)
         && state
-            .sittings()
-            .any(|other| other.paper == plan.paper && other.opens < now.min(plan.opens))
+            .sittings_on(plan.paper)
+            .any(|other| other.opens < now.min(plan.opens))
     {
         warnings.push(PlanWarning::PaperKnown);
     }

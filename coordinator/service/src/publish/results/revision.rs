@@ -80,8 +80,8 @@ fn compare_all(service: &Service) {
         return;
     }
     let exams: Vec<_> = service.centre.read(|state| {
-        let declared = state.exams_where(|exam| has_final_result(state, exam));
-        declared.into_iter().map(state::exam::Exam::id).collect()
+        let all = state.board_exams();
+        all.filter(|exam| has_final_result(state, *exam)).collect()
     });
     for exam in exams {
         is_due(service, exam);

@@ -142,12 +142,7 @@ pub(crate) fn preview(service: &Service, exam: ExamId, rules: Rules) -> Result<R
     check_scale(service, exam, &rules)?;
     let mut titles = BTreeMap::new();
     service.centre.read(|state| {
-        for one in state.sittings().filter(|one| {
-            one.exam() == Some(exam)
-                && state
-                    .original_of(one.id)
-                    .is_ok_and(|original| original.id == one.id)
-        }) {
+        for one in state.originals_in(exam) {
             titles
                 .entry(one.paper.to_string())
                 .or_insert_with(|| one.title.clone());

@@ -197,9 +197,10 @@ impl State {
             self.registry.index_current_test(exam);
         } else {
             self.registry.index_retired_test(exam);
+            let is_signing = self.editions(exam).any(|row| row.signature().is_none());
             let open = self
                 .sittings_in(Some(exam))
-                .filter(|one| self.may_have_shortfall(one));
+                .filter(|one| is_signing || self.may_have_shortfall(one));
             let open: Vec<_> = open.map(|one| one.id).collect();
             self.registry.active.lingering.0.extend(open);
         }

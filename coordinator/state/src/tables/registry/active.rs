@@ -23,7 +23,7 @@ pub(crate) struct Active {
     pub(crate) lingering: Lingering,
 }
 
-/// The sittings of retired tests whose answers may not all have arrived. It may name others too, depending on when this
+/// The sittings of retired tests whose answers or answer sheets are outstanding. It may name others too, depending on when this
 /// process started, so any two values compare as equal and no command may depend on it.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Lingering(pub(crate) BTreeSet<SittingId>);

@@ -68,10 +68,13 @@ pub(crate) async fn run(service: Service, stop: CancellationToken) {
 /// Returns the tests that were closed lately, got answers after their closing, hold marks back, or were shown before the
 /// upgrade and not checked since.
 fn watched(state: &State, now: Instant) -> Vec<(ExamId, Version)> {
-    let recent = state
-        .all_editions()
-        .filter(|(_, row)| now.since_ms(row.edition.at) < RECENT_MS);
-    let all = recent.map(|(exam, _)| exam).chain(state.tests_with_held_marks());
+    let is_recent = |exam: &ExamId| {
+        state
+            .editions(*exam)
+            .any(|row| now.since_ms(row.edition.at) < RECENT_MS)
+    };
+    let recent = state.live_exams().into_iter().filter(is_recent);
+    let all = recent.chain(state.tests_with_held_marks());
     let mut all: BTreeMap<_, u64> = all.map(|exam| (exam, 0)).collect();
     for one in state
         .irregularities()

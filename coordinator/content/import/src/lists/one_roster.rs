@@ -275,4 +275,4 @@ impl Orgs {
 }
 
 #[cfg(test)]
-mod tests;
+pub(super) mod tests;

@@ -2,6 +2,8 @@
 //! each cell by itself. The caller resolves districts and trainers, and compares the rows.
 
 mod columns;
+#[cfg(test)]
+mod tests;
 
 use self::columns::Columns;
 use super::{blocks, check_widths, class_mapping, is_too_long, layout};

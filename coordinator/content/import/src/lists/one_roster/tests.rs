@@ -17,7 +17,7 @@ fn read(zip: &[u8]) -> Vec<String> {
 }
 
 /// A zip of OneRoster files.
-fn one_roster(files: &[(&str, &str)]) -> Vec<u8> {
+pub(crate) fn one_roster(files: &[(&str, &str)]) -> Vec<u8> {
     use std::io::Write;
     let mut zip = zip::ZipWriter::new(std::io::Cursor::new(Vec::new()));
     for (name, content) in files {
@@ -28,7 +28,7 @@ fn one_roster(files: &[(&str, &str)]) -> Vec<u8> {
     zip.finish().unwrap().into_inner()
 }
 
-const ORGS: &str = "sourcedId,status,dateLastModified,name,type,identifier,parentSourcedId\n\
+pub(crate) const ORGS: &str = "sourcedId,status,dateLastModified,name,type,identifier,parentSourcedId\n\
     o1,active,2026-01-05,Maharashtra,state,,\no2,active,05/01/2026,PUNE,district,,o1\n\
     o3,active,,Zilla Parishad School 12,school,,o2\no4,active,,Lost School,school,,o5\no5,active,,Ring,school,,o4\n\
     o6,active,,\"Satara, East\",district,,o1\no7,active,,School 3,school,,o6\n";

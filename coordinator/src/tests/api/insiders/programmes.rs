@@ -3,6 +3,7 @@
 
 mod certificates;
 mod charter;
+mod list;
 mod people;
 mod progress;
 mod rounds;

@@ -48,6 +48,7 @@ mod sites;
 mod strict_mode;
 mod subjects;
 mod tallies;
+mod ten_years;
 mod years;
 
 pub(crate) use golden::{Golden, golden_commands, golden_publication};

@@ -21,12 +21,12 @@ use crate::{
 
 #[derive(Debug, Default)]
 pub(super) struct Disk {
-    rows: Mutex<BTreeMap<Vec<u8>, Vec<u8>>>,
+    pub(super) rows: Mutex<BTreeMap<Vec<u8>, Vec<u8>>>,
     failure: OnceLock<String>,
 }
 
 impl Disk {
-    fn write(&self, changed: impl IntoIterator<Item = Row>) {
+    pub(super) fn write(&self, changed: impl IntoIterator<Item = Row>) {
         let mut rows = self.rows.lock().unwrap();
         for (key, value) in changed {
             match value {

@@ -39,7 +39,7 @@ fn counts(found: &Value) -> Value {
     kinds.iter().map(|kind| found[kind]["count"].clone()).collect()
 }
 
-#[tokio::test]
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_list_is_previewed_imported_changed_and_exported() {
     let board = Board::with_programme().await;
     let first = board.send_list("", LIST).await.unwrap();
@@ -115,7 +115,7 @@ async fn a_list_is_previewed_imported_changed_and_exported() {
     board.stop().await;
 }
 
-#[tokio::test]
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn bad_rows_are_all_named_and_a_doubtful_file_needs_its_preview() {
     let board = Board::with_programme().await;
     board.send_list("confirmed=true", LIST).await.unwrap();
@@ -148,7 +148,7 @@ async fn bad_rows_are_all_named_and_a_doubtful_file_needs_its_preview() {
     board.stop().await;
 }
 
-#[tokio::test]
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_list_of_several_chunks_is_one_revision() {
     let board = Board::with_programme().await;
     let rows: Vec<_> = (0..1500)
@@ -162,7 +162,7 @@ async fn a_list_of_several_chunks_is_one_revision() {
     board.stop().await;
 }
 
-#[tokio::test]
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_ordinary_test_warns_of_people_whom_its_list_puts_in_another_district() {
     let board = Board::with_programme().await;
     let paper = board.send(MEERA, "papers?title=Quiz", PAPER).await.unwrap();

@@ -6,7 +6,7 @@ use std::{cmp::Ordering, collections::BTreeMap};
 use protocol::{exam::ExamId, ids::CandidateId};
 use state::{State, examiners::ExaminerId, rounds::RoundId};
 
-pub(crate) use crate::publish::results::standings::{Source, Standing, in_test};
+pub(crate) use crate::publish::results::standings::{Source, Standing, in_test, was_missed};
 use crate::{Service, ServiceError, blocking};
 
 /// A person's standing in a round, and the test that it comes from.

@@ -4,16 +4,16 @@ use std::collections::BTreeSet;
 
 use ops_api::programmes::planning::{RepeatRound, RoundPlan};
 use papers::plural::counted;
-use protocol::{exam::ExamId, ids::CandidateId, sitting::Sitting, time::Instant};
+use protocol::ids::CandidateId;
 use state::{
-    RoaringBitmap, State,
+    RoaringBitmap,
     rounds::{Audience, Round},
 };
 
 use super::{Key, find, plan::Planner, planning};
 use crate::{
     Caller, Handler, Service, ServiceError, blocking,
-    programmes::standings::{self, Source, Standing},
+    programmes::standings::{self, Source, Standing, was_missed},
 };
 
 /// The most people whom a preview names as left out.
@@ -149,18 +149,4 @@ impl Choice {
             }
         }
     }
-}
-
-/// Whether a test was cancelled, or is over and its exam servers have confirmed that nobody came. Such a test never closes.
-fn was_missed(state: &State, exam: ExamId, now: Instant) -> bool {
-    let is_missed = |sitting: &Sitting| {
-        let terms = state.all_terms(sitting).next();
-        terms.is_some_and(|terms| {
-            terms.is_cancelled()
-                || ((terms.is_withdrawn || terms.closes() <= now)
-                    && !state.has_anybody_begun(sitting.id)
-                    && state.shortfalls(sitting, |_| true).is_empty())
-        })
-    };
-    state.editions(exam).next().is_none() && state.originals_in(exam).all(is_missed)
 }

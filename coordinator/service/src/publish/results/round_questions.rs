@@ -14,7 +14,7 @@ use protocol::{
     paper::{Item, Paper},
 };
 
-use super::{inputs, sheets::Sheets};
+use super::{inputs, sheets::Sheets, standings};
 use crate::{
     Caller, Handler, Service, ServiceError, blocking, lookup,
     mark::{
@@ -49,11 +49,11 @@ impl Handler for AnalyseRound {
             let Some(round) = rounds.pop() else {
                 return Ok(None);
             };
-            let (mut tests, mut closed) = (0, Vec::new());
+            let (mut tests, mut closed, now) = (0, Vec::new(), service.now());
             for (_, exam) in round.tests {
                 service.centre.read(|state| match state.sheets_root(exam) {
                     Some(_) => closed.push(exam),
-                    None => tests += usize::from(!super::standings::listed(state, exam).is_empty()),
+                    None => tests += usize::from(!standings::was_missed(state, exam, now)),
                 });
             }
             Ok(Some(RoundAnalysis {

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use protocol::{exam::ExamId, ids::CandidateId};
+use protocol::{exam::ExamId, ids::CandidateId, sitting::Sitting, time::Instant};
 use results::{OutOf, Row, Status};
 use state::{State, held_marks::Held};
 
@@ -12,7 +12,7 @@ use crate::{Service, ServiceError};
 /// What a person has in a test.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Standing {
-    /// The test is closed, and they have no attempt that counts.
+    /// The test is closed and they have no attempt that counts, or nobody came to it.
     Absent,
     /// The test is not closed, an answer is not marked, or the marks are not shown.
     Awaited,
@@ -47,7 +47,7 @@ impl Standing {
     }
 }
 
-/// Returns everybody who is on a test's list, or has begun it. The list of a test that is not closed awaits its marks.
+/// Returns everybody who is on a test's list, or has begun it.
 pub(crate) fn in_test(
     service: &Service,
     exam: ExamId,
@@ -70,6 +70,7 @@ pub(crate) fn in_test(
         }
         None => BTreeMap::new(),
     };
+    let now = service.now();
     service.centre.read(|state| {
         if source == Source::Shown {
             let held = state.held_marks(exam).map_or_default(Held::all);
@@ -77,11 +78,30 @@ pub(crate) fn in_test(
         }
         let listed = listed(state, exam);
         all.retain(|id, standing| *standing != Standing::Absent || listed.contains(id));
+        let otherwise = if was_missed(state, exam, now) {
+            Standing::Absent
+        } else {
+            Standing::Awaited
+        };
         for id in listed {
-            all.entry(id).or_insert(Standing::Awaited);
+            all.entry(id).or_insert(otherwise);
         }
     });
     Ok(all)
+}
+
+/// Whether a test was cancelled, or is over and its exam servers have confirmed that nobody came. Such a test never closes.
+pub(crate) fn was_missed(state: &State, exam: ExamId, now: Instant) -> bool {
+    let is_missed = |sitting: &Sitting| {
+        let terms = state.all_terms(sitting).next();
+        terms.is_some_and(|terms| {
+            terms.is_cancelled()
+                || ((terms.is_withdrawn || terms.closes() <= now)
+                    && !state.has_anybody_begun(sitting.id)
+                    && state.shortfalls(sitting, |_| true).is_empty())
+        })
+    };
+    state.editions(exam).next().is_none() && state.originals_in(exam).all(is_missed)
 }
 
 /// Returns the people of a test who were not taken out of it.

@@ -87,11 +87,12 @@ pub(super) fn choose(
         Ok::<_, ServiceError>((selection, rounds))
     })?;
     let (mut choice, mut closed, mut is_counted) = (Choice::default(), Vec::new(), HashMap::new());
+    let now = service.now();
     let person = |id, index| (id, if has_gain { 0 } else { index });
     for (index, ChosenRound { row, tests }) in (0..).zip(rounds) {
         choice.has_repeats |= tests.first().map(|(id, _)| id) != tests.last().map(|(id, _)| id);
         choice.rounds.push(row);
-        for (round, exam) in tests {
+        for (_, exam) in tests {
             service.centre.read(|state| {
                 let (people, is_selected) = (standings::listed(state, exam), selection.has_test(state, exam));
                 if state.sheets_root(exam).is_some() {

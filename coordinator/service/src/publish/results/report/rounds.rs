@@ -98,10 +98,7 @@ pub(super) fn choose(
                 if state.sheets_root(exam).is_some() {
                     is_counted.extend(people.iter().map(|id| (person(*id, index), is_selected)));
                     closed.push((index, exam, is_selected, people));
-                } else if state
-                    .round(selection.programme, round)
-                    .is_some_and(|one| !one.is_cancelled)
-                {
+                } else if !standings::was_missed(state, exam, now) {
                     choice.open_tests += usize::from(is_selected && !people.is_empty());
                 }
             });

@@ -57,18 +57,16 @@ async fn a_day_at_venues_with_their_own_nodes_agrees_with_the_oracle() -> Result
 }
 
 #[tokio::test]
-async fn two_batches_of_the_programme_get_their_marks_and_their_report() -> Result<()> {
-    let out = tests::binary::workspace().join("target/test-logs/state_test/programme");
+async fn two_rounds_of_a_programme_get_their_marks_and_their_gain() -> Result<()> {
     let output = tokio::process::Command::new(env!("CARGO_BIN_EXE_state-test"))
-        .args(["--programme", "80", "--out"])
-        .arg(&out)
+        .args(["--programme", "80"])
         .stdin(Stdio::null())
         .stderr(Stdio::inherit())
         .output()
         .await?;
     let printed = String::from_utf8(output.stdout)?;
     ensure!(
-        output.status.success() && printed.contains("80 teachers in 4 tests"),
+        output.status.success() && printed.contains("all 160 marks and the gain are right"),
         "{printed}"
     );
     Ok(())

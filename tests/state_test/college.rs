@@ -93,7 +93,7 @@ impl Pc {
         );
         let sitting = serde_json::from_value(ctl(&self.board, &plan).await?["id"].take())?;
         ctl(&self.board, &format!("paper release {paper}")).await?;
-        try_join_all(students(test).map(|student| self.sit(student, sitting, QUESTIONS))).await?;
+        try_join_all(students(test).map(|student| self.sit(student, sitting))).await?;
         let close = format!("exam close t{test} --out @closing-{test}");
         until("the test is closed", async || ctl(&self.board, &close).await).await?;
         // This frees the class for its next test.

@@ -17,6 +17,9 @@ mod real_district;
 mod report;
 mod scenario;
 mod simulated_node;
+#[expect(dead_code, reason = "the system tests use the rest")]
+#[path = "../system/staff.rs"]
+mod staff;
 
 use std::{fs, path::PathBuf};
 
@@ -66,7 +69,7 @@ struct Arguments {
     /// Hold so many class tests on one PC instead, and print what it costs after ten and after all of them
     #[arg(long, conflicts_with_all = ["scale", "tenth", "venues", "backup", "exams"])]
     class_tests: Option<u32>,
-    /// Hold a year of the teachers' programme on one PC instead, with so many teachers, and print what it costs at its end
+    /// Hold two rounds of a programme with so many teachers instead, and print what each step takes
     #[arg(long, value_name = "TEACHERS", conflicts_with_all = ["scale", "tenth", "venues", "backup", "exams", "class_tests"])]
     programme: Option<u32>,
     /// The mean number of answers in a simulated node's frame
@@ -83,12 +86,7 @@ struct Arguments {
 #[tokio::main]
 async fn main() -> Result<()> {
     let arguments = Arguments::parse();
-    if arguments
-        .exams
-        .or(arguments.class_tests)
-        .or(arguments.programme)
-        .is_some()
-    {
+    if arguments.exams.or(arguments.class_tests).is_some() {
         calendar::install(&arguments.out)?;
     }
     let mut terminate = signal(SignalKind::terminate())?;

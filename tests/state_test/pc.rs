@@ -1,4 +1,4 @@
-//! One PC that runs `pariksha serve` with a backup, for the scenarios with many small tests. It is off between its exam days.
+//! One PC that runs `pariksha serve` with a backup, for the scenario with many small tests. It is off between its exam days.
 
 use std::{fs, path::PathBuf, time::Duration};
 
@@ -38,6 +38,17 @@ pub(crate) struct Pc {
     ports: PortLease,
     exam_url: String,
     _folder: TempDir,
+}
+
+/// Chooses option A in the questions from 1 to `known`, and B in the others.
+pub(crate) fn answers(known: u16) -> Vec<Given> {
+    let answer = |item| Given {
+        item: ItemNo(item),
+        seq: item.into(),
+        response: Some(Response::Choice(OptionId(if item <= known { 1 } else { 2 }))),
+        marked: false,
+    };
+    (1..=QUESTIONS).map(answer).collect()
 }
 
 pub(crate) async fn stop(mut serving: Child) -> Result<()> {
@@ -101,13 +112,8 @@ impl Pc {
         crate::calendar::set_day(day).await
     }
 
-    /// Sits a test, and chooses option A in the questions from 1 to `known`, and B in the others.
-    pub(crate) async fn sit(
-        &self,
-        (number, code): (u32, String),
-        sitting: SittingId,
-        known: u16,
-    ) -> Result<()> {
+    /// Sits a test, and answers every question correctly.
+    pub(crate) async fn sit(&self, (number, code): (u32, String), sitting: SittingId) -> Result<()> {
         let mut client = until("the test can be begun", async || {
             sleep(Duration::from_millis(300)).await;
             let mut client = Client::new(
@@ -121,15 +127,7 @@ impl Pc {
             Ok(client)
         })
         .await?;
-        let answers = (1..=QUESTIONS).map(|item| Given {
-            item: ItemNo(item),
-            seq: item.into(),
-            response: Some(Response::Choice(OptionId(if item <= known { 1 } else { 2 }))),
-            marked: false,
-        });
-        client
-            .save_with_retry(&answers.collect::<Vec<_>>(), RETRY_LIMIT)
-            .await?;
+        client.save_with_retry(&answers(QUESTIONS), RETRY_LIMIT).await?;
         client
             .submit_with_retry(&submission_id(&mut rand::rng()), RETRY_LIMIT)
             .await?;

@@ -1,245 +1,290 @@
-//! A year of the teachers' programme on one PC: five examiners train batches of 40, each with a pre-test and a post-test from a shared
-//! bank. The tests close by themselves. Each teacher's marks and the report are checked, and then the daily work is timed.
+//! A state's programme on three coordinators, with real nodes in five districts and a portal. Officers approve it, and its
+//! manager imports the list and holds two rounds, between which some teachers move. Every mark and the gain are checked.
 
-use std::{fmt::Write, fs, process::Stdio, time::Duration};
+mod sitting;
+mod teachers;
+
+use std::{fmt::Write, time::Duration};
 
 use anyhow::{Context, Result, ensure};
-use futures::{StreamExt, TryStreamExt, future::try_join_all, stream};
+use protocol::ids::CandidateId;
 use serde_json::Value;
-use tests::{backup::Drive, cluster::until, portal::sample::ctl};
-use tokio::{
-    io::AsyncWriteExt,
-    process::Command,
-    time::{Instant, sleep},
+use tests::{
+    cluster::{Cluster, PATIENCE, eventually},
+    crowd::{self, SignIn},
+    portal::Portal,
+    process,
+};
+use tokio::time::Instant;
+
+use self::{
+    sitting::Group,
+    teachers::{BATCHES, Teachers},
+};
+use crate::{
+    pc::QUESTIONS,
+    staff::{Person, both, rows},
 };
 
-use crate::pc::{Pc, QUESTIONS, REST, stop};
+const NAME: &str = "fln";
+const MANAGER: &str = "manager";
+/// How long a round may take to close, for each of its tests.
+const CLOSING_PER_TEST: Duration = Duration::from_secs(1);
 
-const EXAMINERS: u32 = 5;
-const BATCH_SIZE: u32 = 40;
-/// The year has at most this many trainings. All batches of one take the pre-test on one day, and the post-test four days later.
-const TRAININGS: u32 = 10;
-const BATCHES_AT_ONCE: usize = 25;
-const BANK: &str = "Reading";
-const PASSWORD: &str = "four unrelated words here";
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Round {
-    Before,
-    After,
+struct Programme<'a> {
+    cluster: &'a Cluster,
+    portal: &'a Portal,
+    manager: Person<'a>,
+    http: reqwest::Client,
+    teachers: Teachers,
 }
 
-struct Programme {
-    pc: Pc,
-    /// The shared bank's paper.
-    bank: String,
-}
-
-pub(crate) async fn run(teachers: u32) -> Result<()> {
-    let batches = teachers.div_ceil(BATCH_SIZE);
-    ensure!(batches > 0, "--programme needs at least one teacher");
-    let (drive, pc) = (Drive::mount()?, Pc::new()?);
-    let mut serving = pc.start().await?;
-    drive.follow(&pc.board.path("coordinator")).await?;
-    let programme = Programme::begin(pc).await?;
-    let (all, pc) = ((0..batches).collect::<Vec<_>>(), &programme.pc);
-    let trainings = all.chunks(batches.div_ceil(TRAININGS).max(EXAMINERS) as usize);
-    for (first_day, batches) in (0..).step_by(365 / TRAININGS as usize).zip(trainings) {
-        for (round, next_day) in [(Round::Before, 4), (Round::After, 365 / TRAININGS)] {
-            let began = Instant::now();
-            let tests = stream::iter(batches).map(|batch| programme.hold(*batch, round));
-            tests
-                .buffer_unordered(BATCHES_AT_ONCE)
-                .try_collect::<()>()
-                .await?;
-            eprintln!(
-                "  day {first_day}: {} tests, {round:?}, in {:.1?}",
-                batches.len(),
-                began.elapsed()
-            );
-            stop(serving).await?;
-            pc.stay_off_until(first_day + next_day).await?;
-            let began = Instant::now();
-            serving = pc.start().await?;
-            eprintln!("  a start took {:.2?}", began.elapsed());
-            programme.sign_in_all().await?;
-        }
+pub(crate) async fn run(count: u32) -> Result<()> {
+    let teachers = Teachers::new(count)?;
+    let cluster = Cluster::whole().start().await?;
+    let portal = Portal::of(&cluster).await?;
+    let programme = Programme::approve(&cluster, &portal, teachers).await?;
+    println!("{count} teachers with {} trainers", teachers.trainers);
+    for round in [1, 2] {
+        programme.import(round).await?;
+        programme.plan(round).await?;
+        programme.hold(round).await?;
     }
-    sleep(REST).await;
-    stop(serving).await?;
+    programme.check_marks().await?;
+    programme.check_gain().await?;
+    let mut processes = cluster.process_ids().await?;
+    processes.insert("portal".into(), portal.process_id()?);
+    for (name, pid) in processes {
+        let (now, peak) = (process::resident_kb(pid)? / 1000, process::peak_kb(pid)? / 1000);
+        println!("{name}: {now} MB, at most {peak} MB");
+    }
+    println!("all {} marks and the gain are right", 2 * count);
+    Ok(())
+}
+
+/// Prints how long a step takes, with its aim at the full size.
+async fn timed<T>(what: &str, aim: &str, step: impl Future<Output = Result<T>>) -> Result<T> {
     let began = Instant::now();
-    serving = pc.start().await?;
-    let start = began.elapsed();
-    let (people, tests) = (batches * BATCH_SIZE, batches * 2);
-    println!(
-        "{people} teachers in {tests} tests: start {start:.2?}, {}",
-        programme.measure(batches).await?
-    );
-    stop(serving).await
+    let done = step.await.with_context(|| what.to_owned())?;
+    let aim = if aim.is_empty() {
+        String::new()
+    } else {
+        format!(" (aim: {aim})")
+    };
+    println!("{what}: {:.2?}{aim}", began.elapsed());
+    Ok(done)
 }
 
-fn examiner_of(batch: u32) -> String {
-    format!("examiner{}", batch % EXAMINERS + 1)
-}
-
-fn test_name(batch: u32, round: Round) -> String {
-    format!("test-{batch}-{round:?}").to_lowercase()
-}
-
-/// Returns how many questions a teacher answers correctly. Everybody gains five.
-fn known(number: u64, round: Round) -> u16 {
-    (number % 11) as u16 + if round == Round::After { 5 } else { 0 }
-}
-
-impl Programme {
-    async fn begin(pc: Pc) -> Result<Self> {
-        let mut bank = "item,key,stem,a,b,topic\n".to_owned();
-        for item in 1..=QUESTIONS {
-            writeln!(
-                bank,
-                "{item},A,Is {item} less than 100?,yes,no,Topic {}",
-                item % 4
-            )?;
+impl<'a> Programme<'a> {
+    async fn approve(cluster: &'a Cluster, portal: &'a Portal, teachers: Teachers) -> Result<Self> {
+        let context: Value = serde_json::from_slice(&std::fs::read(cluster.plan.ops_context())?)?;
+        let officers = Person::officers(cluster).await?;
+        both(
+            &officers,
+            &format!("programme add Literacy --name {NAME} --manager {MANAGER}"),
+        )
+        .await?;
+        let mut parts = Vec::new();
+        for officer in &officers {
+            let invitation = officer.ctl(&format!("account invitation {MANAGER}")).await?;
+            parts.push(
+                invitation["code"]
+                    .as_str()
+                    .context("there is no invitation")?
+                    .to_owned(),
+            );
         }
-        pc.board.file("bank.csv", bank)?;
-        ctl(&pc.board, &format!("paper share @bank.csv --title {BANK} --yes")).await?;
-        let bank = ctl(&pc.board, "paper banks").await?[0]["papers"][0].take();
-        let programme = Self {
-            bank: bank.as_str().context("the bank has no paper")?.to_owned(),
-            pc,
-        };
-        for name in (0..EXAMINERS).map(examiner_of) {
-            ctl(&programme.pc.board, &format!("account add {name} --examiner")).await?;
-            let invitation = ctl(&programme.pc.board, &format!("account invitation {name}")).await?;
-            let code = invitation["code"].as_str().context("there is no invitation")?;
-            let typed = format!("{code}\n{PASSWORD}\n");
-            programme
-                .ask(&name, &format!("account activate {name}"), &typed)
-                .await?;
-        }
-        Ok(programme)
+        parts.dedup();
+        let mut manager = Person::new(cluster, MANAGER);
+        manager.activate(&parts.join("-")).await?;
+        Ok(Self {
+            cluster,
+            portal,
+            manager,
+            http: crowd::patient_http(context["ca"].as_str().context("there is no CA")?)?,
+            teachers,
+        })
     }
 
-    async fn sign_in_all(&self) -> Result<()> {
-        for name in (0..EXAMINERS).map(examiner_of) {
-            self.ask(&name, &format!("login {name}"), &format!("{PASSWORD}\n"))
-                .await?;
-        }
+    /// Asks the API as the manager. `path` follows the programme's.
+    async fn get(&self, path: &str) -> Result<reqwest::Response> {
+        let address = self.cluster.plan.coordinator(1).ops;
+        let request = self
+            .http
+            .get(format!("https://{address}/api/v1/programmes/{NAME}/{path}"));
+        let reply = request.bearer_auth(self.manager.token()?).send().await?;
+        ensure!(reply.status().is_success(), "{path}: {}", reply.text().await?);
+        Ok(reply)
+    }
+
+    async fn import(&self, round: u16) -> Result<()> {
+        let file = self.cluster.file("list.csv", self.teachers.list(round)?)?;
+        let (what, import) = (
+            format!("list {round}"),
+            format!("programme import {NAME} {file} --yes"),
+        );
+        let changes = timed(&what, "10 s", self.manager.ctl(&import)).await?;
+        let moved = self.teachers.all().filter(|one| one.has_moved(round)).count();
+        ensure!(
+            changes["people"] == self.teachers.count && changes["moved"]["count"] == moved,
+            "the list was misread: {changes}"
+        );
         Ok(())
     }
 
-    /// Runs a command of words without blanks as `examiner`, with `typed` on its stdin.
-    async fn ask(&self, examiner: &str, command: &str, typed: &str) -> Result<Value> {
-        let board = &self.pc.board;
-        let mut child = Command::new(&board.program)
-            .arg("--data")
-            .arg(&board.plan.data)
-            .args(["ctl", "--json", "--token-file"])
-            .arg(board.path(examiner))
-            .args(command.split(' '))
-            .stdin(Stdio::piped())
-            .stdout(Stdio::piped())
-            .stderr(Stdio::piped())
-            .spawn()?;
-        child
-            .stdin
-            .take()
-            .context("there is no pipe")?
-            .write_all(typed.as_bytes())
-            .await?;
-        let output = child.wait_with_output().await?;
-        ensure!(
-            output.status.success(),
-            "{command}: {}",
-            String::from_utf8_lossy(&output.stderr)
-        );
-        Ok(serde_json::from_slice(&output.stdout).unwrap_or_default())
-    }
-
-    async fn create(&self, batch: u32, round: Round) -> Result<Value> {
-        let source = if round == Round::Before {
-            let mut list = "Staff number,Name,Block\n".to_owned();
-            for teacher in batch * BATCH_SIZE..(batch + 1) * BATCH_SIZE {
-                writeln!(list, "S{teacher},Teacher {teacher},Block {}", batch % 12)?;
+    async fn plan(&self, round: u16) -> Result<()> {
+        let mut plan = format!("round plan {NAME} --yes");
+        for batch in BATCHES {
+            write!(plan, " --slot {batch}=now")?;
+        }
+        // The second round takes the first one's questions and duration by itself.
+        if round == 1 {
+            let mut paper = "item,key,stem,a,b,topic\n".to_owned();
+            for item in 1..=QUESTIONS {
+                writeln!(
+                    paper,
+                    "{item},A,Is {item} less than 100?,yes,no,Topic {}",
+                    item % 4
+                )?;
             }
-            let list = self.pc.board.file(&format!("{batch}.csv"), list)?;
-            format!("--names {list} --bank {}", self.bank)
-        } else {
-            format!("--again {}", test_name(batch, Round::Before))
-        };
-        let name = test_name(batch, round);
-        let _turn = self.pc.importing.lock().await;
-        let command = format!("test create --name {name} --title {name} --opens now --minutes 30 {source}");
-        self.ask(&examiner_of(batch), &command, "").await
-    }
-
-    async fn hold(&self, batch: u32, round: Round) -> Result<()> {
-        let (name, examiner) = (test_name(batch, round), examiner_of(batch));
-        let ask = async |verb: &str| self.ask(&examiner, &format!("test {verb} {name}"), "").await;
-        self.create(batch, round).await?;
-        let sitting = serde_json::from_value(ask("show").await?["batches"][0]["sitting"].take())?;
-        let slips = ask("slips").await?;
-        let sit = async |slip: &Value| {
-            let (number, code) = slip["number"]
-                .as_u64()
-                .zip(slip["access_code"].as_str())
-                .context("a slip is empty")?;
-            self.pc
-                .sit(
-                    (number.try_into()?, code.to_owned()),
-                    sitting,
-                    known(number, round),
-                )
-                .await
-        };
-        try_join_all(slips.as_array().into_iter().flatten().map(sit)).await?;
-        let marks = until("the test closes by itself", async || {
-            sleep(Duration::from_secs(1)).await;
-            ask("marks").await
-        });
-        let marks = marks.await?;
-        let is_right = |row: &&Value| {
-            let total = row["marks"]["total"]
-                .as_str()
-                .and_then(|total| total.parse().ok());
-            row["candidate"]
-                .as_u64()
-                .is_some_and(|number| total == Some(known(number, round)))
-        };
-        let right = marks.as_array().into_iter().flatten().filter(is_right).count();
-        ensure!(right == BATCH_SIZE as usize, "{name} has wrong marks: {marks}");
+            let file = self.cluster.file("reading.csv", paper)?;
+            write!(plan, " --minutes 60 --grace 60 --file {file}")?;
+        }
+        let what = format!("round {round} is planned in {} tests", self.teachers.groups());
+        let plan = timed(&what, "60 s", self.manager.ctl(&plan)).await?;
+        ensure!(
+            plan["tests"] == self.teachers.groups(),
+            "the plan is wrong: {plan}"
+        );
         Ok(())
     }
 
-    /// Times the first request of each kind after a start.
-    async fn measure(&self, batches: u32) -> Result<String> {
-        sleep(REST).await;
-        let (pc, examiner) = (&self.pc, examiner_of(0));
-        let megabytes = pc.coordinator_megabytes()?;
-        let today = pc.time_page(&pc.ops_token()?, "/today", "</main>").await?;
-        let token = fs::read_to_string(pc.board.path(&examiner))?;
-        let list = pc.time_page(token.trim(), "/tests", "-after").await?;
-        let began = Instant::now();
-        let report = ctl(&pc.board, &format!("report --bank {BANK} --gain")).await?;
-        let reporting = began.elapsed();
-        let reported = report["exams"].as_array().map(Vec::len);
+    async fn slips(&self, round: u16) -> Result<Vec<Group>> {
+        let (mut groups, mut next) = (Vec::new(), Some(0));
+        while let Some(skip) = next {
+            let page: Value = self
+                .get(&format!("rounds/{round}/slips?skip={skip}"))
+                .await?
+                .json()
+                .await?;
+            for group in rows(&page["groups"]) {
+                groups.push(Group::new(self.cluster, self.teachers, round, group)?);
+            }
+            next = page["next"].as_u64();
+        }
+        Ok(groups)
+    }
+
+    async fn hold(&self, round: u16) -> Result<()> {
+        let groups = timed("  its slips", "", self.slips(round)).await?;
+        let last = timed("  everybody answers", "", sitting::sit(&groups, round)).await?;
+        timed("  its page while it is under way", "200 ms", self.page(round)).await?;
+        timed("  all tests close and show their marks", "", async {
+            sitting::hand_in(last).await?;
+            self.await_marks(round).await
+        })
+        .await?;
+        timed("  its page when it is over", "200 ms", self.page(round)).await?;
+        timed(
+            "  one teacher of each test has the marks on the portal",
+            "",
+            async {
+                for (teacher, sign_in) in groups.iter().filter_map(|group| group.people.first()) {
+                    self.await_on_portal(sign_in, round, teacher.known(round)).await?;
+                }
+                Ok(())
+            },
+        )
+        .await
+    }
+
+    async fn page(&self, round: u16) -> Result<()> {
+        let address = self.cluster.plan.coordinator(1).console;
+        let cookie = format!("pariksha-{}={}", address.port(), self.manager.token()?);
+        let request = self
+            .http
+            .get(format!("http://{address}/programmes/{NAME}/rounds/{round}"));
+        let page = request
+            .header("cookie", cookie)
+            .send()
+            .await?
+            .error_for_status()?;
         ensure!(
-            reported == Some(2 * batches as usize),
-            "the report has {reported:?} tests"
+            page.text().await?.to_lowercase().contains("nagpur"),
+            "the page lacks the districts"
         );
+        Ok(())
+    }
+
+    async fn await_marks(&self, round: u16) -> Result<()> {
+        let look = async || {
+            tokio::time::sleep(Duration::from_millis(500)).await;
+            let row = self
+                .get(&format!("rounds/{round}"))
+                .await?
+                .json::<Value>()
+                .await?["row"]
+                .take();
+            ensure!(
+                row["stage"] == "done" && row["counts"]["done"] == self.teachers.count,
+                "{row}"
+            );
+            Ok(())
+        };
+        let limit = PATIENCE + CLOSING_PER_TEST * self.teachers.groups();
+        let look = || async { look().await.map_err(|error| error.to_string()) };
+        eventually("all tests show their marks", limit, look).await
+    }
+
+    async fn await_on_portal(&self, sign_in: &SignIn, round: u16, known: u16) -> Result<()> {
+        let CandidateId(number) = sign_in.candidate;
+        let (visitor, began, mut pause) = (
+            self.portal.visitor(sign_in),
+            Instant::now(),
+            Duration::from_millis(250),
+        );
+        loop {
+            // A sign-in before a teacher's first test has arrived counts as a guess, so the pauses grow.
+            let mine = visitor.exams().await.unwrap_or_default();
+            if mine.len() == usize::from(round) {
+                let marks = mine[0].result.as_ref().and_then(|result| result.marks.as_ref());
+                let total = marks.map(|marks| marks.raw.total.to_string());
+                ensure!(
+                    total == Some(known.to_string()),
+                    "candidate {number} has {total:?}, not {known}"
+                );
+                return Ok(());
+            }
+            ensure!(
+                began.elapsed() < 4 * PATIENCE,
+                "the portal lacks a test of candidate {number}"
+            );
+            tokio::time::sleep(pause).await;
+            pause *= 2;
+        }
+    }
+
+    async fn check_marks(&self) -> Result<()> {
+        let file = async { Ok(self.get("marks?rounds=1,2").await?.text().await?) };
+        self.teachers
+            .check_marks(&timed("the file of all marks", "", file).await?)
+    }
+
+    async fn check_gain(&self) -> Result<()> {
+        let report = format!("report --programme {NAME} --rounds 1,2");
+        let report = timed("the report", "5 s", self.manager.ctl(&report)).await?;
         let total = &report["report"]["everybody"]["total"];
-        let gain = total["percent"]
-            .as_f64()
-            .zip(total["before"].as_f64())
-            .map(|(after, before)| after - before);
-        let is_right =
-            gain.is_some_and(|gain| (gain - 25.0).abs() < 0.2) && total["people"] == batches * BATCH_SIZE;
-        ensure!(is_right, "five of 20 questions more are not {total}");
-        let began = Instant::now();
-        self.create(batches, Round::Before).await?;
-        Ok(format!(
-            "coordinator {megabytes} MB, Today {today:.0?}, an examiner's list {list:.0?}, the report {reporting:.1?}, a new test {:.0?}",
-            began.elapsed()
-        ))
+        let is_right = |field: &str, round| {
+            total[field]
+                .as_f64()
+                .is_some_and(|percent| (percent - self.teachers.percent(round)).abs() < 0.1)
+        };
+        ensure!(
+            is_right("before", 1) && is_right("percent", 2) && total["people"] == self.teachers.count,
+            "the report has {total}, instead of {} and {} %",
+            self.teachers.percent(1),
+            self.teachers.percent(2)
+        );
+        Ok(())
     }
 }

@@ -32,7 +32,7 @@ pub(crate) struct Author {
 
 impl State {
     /// Returns `None` unless an examiner is a command's author. Fails if her account was removed, or her duty has ended.
-    pub(crate) fn author(&self, by: &str) -> Result<Option<Author>, Rejection> {
+    pub(crate) fn author_of(&self, by: &str) -> Result<Option<Author>, Rejection> {
         let is_named = |id: &ExaminerId, name| self.examiner(*id).is_some_and(|one| one.profile.name == name);
         let (name, author) = match Actor::parse(by) {
             Some(Actor::Examiner(name)) => {

@@ -20,7 +20,7 @@ impl State {
         self.check_needs(stamped)?;
         let at = stamped.at;
         let approval = match &stamped.command {
-            Command::Decide { act, .. } if self.author(&stamped.by)?.is_some() => {
+            Command::Decide { act, .. } if self.author_of(&stamped.by)?.is_some() => {
                 return self.check_act(act, at).map(|()| false);
             }
             Command::Decide { act, officer } => self.check_approval(act, officer.as_deref(), at)?,

@@ -71,7 +71,7 @@ impl State {
             return Ok(());
         }
         let things = things_of(&stamped.command);
-        let author = self.author(&stamped.by)?;
+        let author = self.author_of(&stamped.by)?;
         let examiner = author.map(|one| one.owner);
         if let Some(author) = author {
             if things.iter().any(|thing| matches!(thing, Thing::Forbidden)) {

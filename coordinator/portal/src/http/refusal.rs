@@ -143,6 +143,7 @@ pub(super) fn to_centre(error: &CentreError) -> Reply {
             InstallError::File(_)
             | InstallError::Older
             | InstallError::LacksNotices
+            | InstallError::LacksCertificates(_)
             | InstallError::Inconsistent(_)
             | InstallError::TakesBack(_),
         ) => StatusCode::UNPROCESSABLE_ENTITY,

@@ -180,7 +180,9 @@ fn overview(service: &Service, programme: ExaminerId) -> Certificates {
         districts.sort_by(|one, other| one.district.cmp(&other.district));
         Certificates {
             programme_title: printed_title(state, programme),
-            rule: state.certificates(programme).map(|all| shown(&all.rule)),
+            rule: state
+                .programme_certificates(programme)
+                .map(|all| shown(&all.rule)),
             is_current,
             counts,
             districts,
@@ -197,7 +199,10 @@ fn count(counts: &mut CertificateCounts, validity: Option<Validity>) {
 }
 
 fn printed_title(state: &State, programme: ExaminerId) -> String {
-    match state.certificates(programme).filter(|all| all.count > 0) {
+    match state
+        .programme_certificates(programme)
+        .filter(|all| all.count > 0)
+    {
         Some(all) => all.programme_title.clone(),
         None => state.programme(programme).map_or_default(|one| one.title.clone()),
     }
@@ -215,7 +220,9 @@ pub(crate) async fn preview(
                 programme: state.examiner_name(programme).into(),
                 programme_title: printed_title(state, programme),
                 rule: shown(rule),
-                before: state.certificates(programme).map(|all| shown(&all.rule)),
+                before: state
+                    .programme_certificates(programme)
+                    .map(|all| shown(&all.rule)),
                 gaining: 0,
                 losing: 0,
             })

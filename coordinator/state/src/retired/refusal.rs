@@ -188,6 +188,10 @@ impl State {
             | SubjectCommand::Zone(_)
             | SubjectCommand::HeldMarks(_)
             | SubjectCommand::OfficerResets(_)
+            | SubjectCommand::Programmes(_)
+            | SubjectCommand::ProgrammeLists(_)
+            | SubjectCommand::Rounds(_)
+            | SubjectCommand::Completions(_)
             | SubjectCommand::Rulings(_) => Ok(()),
         }
     }

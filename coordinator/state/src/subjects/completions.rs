@@ -104,7 +104,7 @@ impl CertificateRule {
 
 impl State {
     /// Returns `None` for a programme without a rule.
-    pub fn certificates(&self, programme: ExaminerId) -> Option<&Certificates> {
+    pub fn programme_certificates(&self, programme: ExaminerId) -> Option<&Certificates> {
         self.subjects.completions.programmes.get(&Number(programme.0))
     }
 
@@ -143,7 +143,7 @@ impl State {
         changes: &mut Changes,
         update: impl FnOnce(&mut Certificates),
     ) {
-        if let Some(mut all) = self.certificates(programme).cloned() {
+        if let Some(mut all) = self.programme_certificates(programme).cloned() {
             update(&mut all);
             let table = &mut self.subjects.completions.programmes;
             table.put(changes, Number(programme.0), all);

@@ -78,7 +78,7 @@ pub(super) fn is_current(state: &State, programme: ExaminerId) -> bool {
 }
 
 fn news(state: &State, programme: ExaminerId, skipped: &mut Instant) -> Option<News> {
-    let all = state.certificates(programme)?;
+    let all = state.programme_certificates(programme)?;
     let is_named = |round: RoundId| all.rule.conditions.iter().any(|one| one.round == round.number);
     let cancelled = state.rounds(programme).filter(|(_, round)| round.is_cancelled);
     let now = Checked {

@@ -92,7 +92,7 @@ async fn send(service: &Service, client: &Client, name: &FileName) -> Result<(),
 pub(super) fn write(service: &Service, name: &str, out: impl Write) -> Result<(), ServiceError> {
     let (programme, all) = service.centre.read(|state| {
         let programme = state.programme_named(name)?;
-        Ok::<_, ServiceError>((programme, state.certificates(programme).cloned()))
+        Ok::<_, ServiceError>((programme, state.programme_certificates(programme).cloned()))
     })?;
     let all = all.ok_or_else(|| ServiceError::not_found(format!("programme {name} has no certificates")))?;
     let head = Head {

@@ -123,7 +123,7 @@ impl State {
                 one.round
             ));
         }
-        match self.certificates(programme) {
+        match self.programme_certificates(programme) {
             Some(held) if held.rule == *rule => {
                 Err(Rejection::NotPossible("this rule is in force already".into()))
             }
@@ -146,7 +146,7 @@ impl State {
         at: Instant,
         changes: &mut Changes,
     ) {
-        let held = self.certificates(programme);
+        let held = self.programme_certificates(programme);
         let all = Certificates {
             rule: rule.clone(),
             approved_at: held.map_or(at, |held| at.max(held.approved_at.plus_ms(1))),
@@ -216,7 +216,7 @@ impl Rules for CompletionCommand {
     }
 
     fn check(&self, state: &State, _: Instant) -> Result<(), Rejection> {
-        let is_current = |programme, approved_at| match state.certificates(programme) {
+        let is_current = |programme, approved_at| match state.programme_certificates(programme) {
             Some(held) if held.approved_at == approved_at => Ok(()),
             _ => Err(Rejection::NotPossible(
                 "the certificate's rule has changed meanwhile".into(),

@@ -5,7 +5,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     Download,
-    download::{CSV, XLSX},
     mark::doubts::{KeyDoubt, TypedAnswer},
     operation::operations,
 };

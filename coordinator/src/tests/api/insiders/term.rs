@@ -1,7 +1,7 @@
 //! A generated test of an examiner's term. Every mark that a student, a list, a workbook or a report shows must equal a
 //! second implementation's, or be withheld with a reason that the examiner sees.
 //!
-//! [`steps`] draws what two examiners and their hall do. [`world`] runs that against a real coordinator and the portal's
+//! [`steps`] draws what two examiners or a programme, and their hall, do. [`world`] runs that against a real coordinator and the portal's
 //! code, and [`model`] computes the marks without any of the product's code. [`rules`] compares the two after each step.
 //!
 //! To add an act, give it a [`Step`], a place in `steps::generate`, and an arm in `World::apply`.
@@ -12,6 +12,8 @@ mod findings;
 mod hall_acts;
 mod key_acts;
 mod model;
+mod programme_acts;
+mod programme_rules;
 mod questions;
 mod restore;
 mod rules;

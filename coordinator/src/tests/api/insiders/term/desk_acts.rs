@@ -22,6 +22,11 @@ pub(super) fn listed(student: Student) -> Value {
     json!({ "id": format!("S{student}"), "person": { "name": format!("Student {student}") } })
 }
 
+pub(super) fn draw() -> Value {
+    let rows = json!([{ "questions": 2, "marks": "1" }, { "questions": 1, "marks": "2" }]);
+    json!({ "rows": rows, "reuse": true })
+}
+
 impl World {
     pub(super) async fn plan(
         &mut self,
@@ -67,8 +72,7 @@ impl World {
         };
         let is_drawn = matches!(source, Source::Draw(_));
         if is_drawn {
-            let rows = json!([{ "questions": 2, "marks": "1" }, { "questions": 1, "marks": "2" }]);
-            body["draw"] = json!({ "rows": rows, "reuse": true });
+            body["draw"] = draw();
         }
         let created = self
             .ask(owner.account(), "class-tests", &body.to_string())
@@ -108,7 +112,12 @@ impl World {
     }
 
     /// Adds a test's newest sitting to the model. It reads the paper as a student would, and never the centre's key.
-    fn note_sitting(&mut self, no: TestNo, students: BTreeSet<Student>, file_keys: &[(Question, Key)]) {
+    pub(super) fn note_sitting(
+        &mut self,
+        no: TestNo,
+        students: BTreeSet<Student>,
+        file_keys: &[(Question, Key)],
+    ) {
         let exam = ExamId::of(&self.model.tests[&no].name);
         let newest =
             |state: &state::State| state.sittings_in(Some(exam)).map(|one| (one.id, one.paper)).max();
@@ -151,12 +160,12 @@ impl World {
     }
 
     /// Whether the hall is free, and the exam server can hear of a new sitting.
-    fn may_open(&self) -> Option<()> {
+    pub(super) fn may_open(&self) -> Option<()> {
         (self.model.running().is_none() && !self.node.is_cut).then_some(())
     }
 
     /// Waits for the release of the paper of a test's last sitting.
-    async fn open(&mut self, test: TestNo) -> Option<()> {
+    pub(super) async fn open(&mut self, test: TestNo) -> Option<()> {
         self.clock.skip(5_000);
         let sitting = self.model.last_sitting(test)?;
         let ends = self.board.cluster.until(|state| {
@@ -320,7 +329,7 @@ impl World {
     }
 }
 
-fn keys_in(file: File) -> Vec<(Question, Key)> {
+pub(super) fn keys_in(file: File) -> Vec<(Question, Key)> {
     file.questions().map(|one| (one, file.key(one))).collect()
 }
 

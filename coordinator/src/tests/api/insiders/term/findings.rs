@@ -8,6 +8,8 @@ pub(super) enum View {
     Workbook,
     TermWorkbook,
     Report,
+    RoundWorkbook,
+    RoundReport,
 }
 
 /// The ways in which a rule can be broken. Shrinking keeps the way, so that one fault does not turn into another.
@@ -18,8 +20,10 @@ pub(super) enum Breach {
     UndecidedMark(View),
     WithheldWithoutCause(View),
     WrongTermTotal,
-    /// A slip opens marks of a test that its owner is not in.
+    /// A slip opens marks of a test that its owner is not in, or a trainer reads those of somebody else's group.
     AnothersMarks,
+    /// A round's tests have other people than the list and the marks call for.
+    WrongPeople,
     ExaminerNotTold,
     ClosedImpatiently,
     ClosedAfterPowerCut,
@@ -46,10 +50,16 @@ pub(super) enum Case {
     LateAfterMarks,
     ClosedWithoutAnswers,
     ClosedItself,
+    MovedAfterPlanning,
+    RemovedAfterPlanning,
+    RepeatIsBetter,
+    RepeatIsWorse,
+    GainAfterMove,
+    RulingReachesRound,
 }
 
 impl Case {
-    pub(super) const ALL: [Self; 14] = [
+    pub(super) const ALL: [Self; 20] = [
         Self::RulingReachesClosedTest,
         Self::RulingReachesPlannedTest,
         Self::RulingReachesLaterTest,
@@ -64,5 +74,11 @@ impl Case {
         Self::LateAfterMarks,
         Self::ClosedWithoutAnswers,
         Self::ClosedItself,
+        Self::MovedAfterPlanning,
+        Self::RemovedAfterPlanning,
+        Self::RepeatIsBetter,
+        Self::RepeatIsWorse,
+        Self::GainAfterMove,
+        Self::RulingReachesRound,
     ];
 }

@@ -139,7 +139,7 @@ impl World {
     }
 
     pub(super) async fn answer(&mut self, student: Student, luck: Luck) -> Option<()> {
-        let test = self.model.running()?;
+        let test = self.model.running_for(student)?;
         let sitting = self.model.last_sitting(test)?;
         let may_answer = match sitting.attempts.get(&student) {
             Some(attempt) => !attempt.is_handed_in,
@@ -152,7 +152,7 @@ impl World {
     }
 
     pub(super) async fn hand_in(&mut self, student: Student, luck: Luck) -> Option<()> {
-        let test = self.model.running()?;
+        let test = self.model.running_for(student)?;
         self.answer(student, luck).await?;
         self.model
             .last_sitting(test)?
@@ -177,9 +177,18 @@ impl World {
         Some(())
     }
 
-    /// The exam server hands in the open attempts of the running sitting, `after_ms` after their deadline.
+    /// The exam server hands in the open attempts of the running sittings, `after_ms` after their deadline.
     async fn expire(&mut self, after_ms: i64) -> Option<()> {
-        let (now, test) = (self.now(), self.model.running()?);
+        self.model.running()?;
+        for test in self.model.all_running() {
+            self.expire_in(test, after_ms).await?;
+        }
+        self.clock.skip(1000);
+        Some(())
+    }
+
+    async fn expire_in(&mut self, test: TestNo, after_ms: i64) -> Option<()> {
+        let now = self.now();
         let sitting = self.model.last_sitting(test)?;
         sitting.phase = Phase::Over;
         let at = sitting.ends + after_ms;
@@ -193,7 +202,6 @@ impl World {
             });
             self.record((test, student), at, vec![expiry]).await;
         }
-        self.clock.skip(1000);
         Some(())
     }
 
@@ -228,7 +236,10 @@ impl World {
         let sitting = self.model.last_sitting(self.model.running()?)?;
         let has_finished = |student| sitting.attempts.get(student).is_some_and(|one| one.is_handed_in);
         (!self.node.is_cut && !sitting.students.iter().all(has_finished)).then_some(())?;
-        (sitting.is_awaited, self.node.is_cut) = (true, true);
+        self.node.is_cut = true;
+        for test in self.model.all_running() {
+            self.model.last_sitting(test)?.is_awaited = true;
+        }
         Some(())
     }
 

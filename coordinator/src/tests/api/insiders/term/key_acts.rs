@@ -159,7 +159,7 @@ impl World {
         let owner = self.model.tests.get(&test)?.owner;
         let listed = self
             .board
-            .get(owner.account(), "corrections/disagreements")
+            .get(owner.account(), &owner.corrections("/disagreements"))
             .await
             .unwrap();
         for question in listed["questions"].as_array().filter(|all| !all.is_empty())? {
@@ -169,7 +169,7 @@ impl World {
                 Right::Newer => &keys[keys.len() - 1],
             };
             let body = json!({ "paper": chosen["paper"], "item": chosen["item"] });
-            self.ask(owner.account(), "corrections", &body.to_string())
+            self.ask(owner.account(), &owner.corrections(""), &body.to_string())
                 .await?;
             let (question, key) = self.key_in(chosen["paper"].as_str()?, chosen["item"].as_u64()? as u16);
             self.cases

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::{
     findings::{Breach, Case},
     questions::{File, Key, Question},
-    steps::{Bank, Examiner, Showing, Student, TestNo},
+    steps::{Bank, Examiner, List, RoundNo, Showing, Student, TestNo},
 };
 
 pub(super) type Answers = BTreeMap<Question, usize>;
@@ -18,6 +18,26 @@ pub(super) struct Model {
     pub(super) banks: BTreeMap<Bank, (File, u64, String)>,
     /// The oldest comes first.
     pub(super) rulings: Vec<Ruling>,
+    /// `None` in a term without a programme.
+    pub(super) list: Option<List>,
+    pub(super) rounds: BTreeMap<RoundNo, Round>,
+}
+
+/// A programme's round or repeat. Its tests join the model when it opens.
+#[derive(Clone)]
+pub(super) struct Round {
+    /// The product's name for it, such as `1.1`.
+    pub(super) name: String,
+    /// The round that it repeats, or itself.
+    pub(super) original: RoundNo,
+    pub(super) bank: Option<Bank>,
+    pub(super) keys: Vec<(Question, Key)>,
+    /// Whether a repeat is for a student. It lacks those for whom that depends on marks that are awaited.
+    pub(super) is_for: BTreeMap<Student, bool>,
+    /// The list when it was planned.
+    pub(super) list: List,
+    /// `None` once it has opened.
+    pub(super) opens: Option<i64>,
 }
 
 /// It decides which answers are right, whether the question counts, or both.
@@ -268,8 +288,30 @@ impl Model {
 
     /// Returns the test that has the hall. Its last sitting is the running one.
     pub(super) fn running(&self) -> Option<TestNo> {
+        self.all_running().first().copied()
+    }
+
+    /// A round's tests share the hall.
+    pub(super) fn all_running(&self) -> Vec<TestNo> {
         let is_running = |test: &Test| test.sittings.iter().any(|one| one.phase == Phase::Running);
-        Some(*self.tests.iter().find(|(_, test)| is_running(test))?.0)
+        self.tests
+            .iter()
+            .filter(|(_, test)| is_running(test))
+            .map(|(no, _)| *no)
+            .collect()
+    }
+
+    pub(super) fn running_for(&self, student: Student) -> Option<TestNo> {
+        let mut all = self.all_running().into_iter();
+        all.find(|no| self.tests[no].slips.contains_key(&student))
+    }
+
+    /// Returns a student's tests in a round and its repeat, the earlier first.
+    pub(super) fn attempts(&self, original: RoundNo, student: Student) -> Vec<(TestNo, &Test)> {
+        let own = self.tests.iter().filter(|(no, test)| {
+            self.rounds[&(**no / 2)].original == original && test.slips.contains_key(&student)
+        });
+        own.map(|(no, test)| (*no, test)).collect()
     }
 
     pub(super) fn last_sitting(&mut self, test: TestNo) -> Option<&mut Sitting> {
@@ -347,6 +389,11 @@ impl Model {
                             Case::RulingReachesClosedTest,
                         ),
                         (*phase == Phase::Planned, Case::RulingReachesPlannedTest),
+                        (
+                            test.owner == Examiner::Programme
+                                && source.is_some_and(|(own, _)| own / 2 != *no / 2),
+                            Case::RulingReachesRound,
+                        ),
                         (
                             source.is_some_and(|(_, own)| own.options != item.options),
                             Case::RulingReachesOtherOrder,

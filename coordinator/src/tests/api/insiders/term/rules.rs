@@ -18,11 +18,11 @@ use super::{
     world::World,
 };
 
-type Breaches = Vec<(Breach, String)>;
+pub(super) type Breaches = Vec<(Breach, String)>;
 
 /// What one view shows of one student in one test.
 #[derive(Debug, Clone, Copy)]
-enum Seen {
+pub(super) enum Seen {
     /// The marks and their maximum.
     Marks(f64, f64),
     Percent(f64),
@@ -64,7 +64,7 @@ impl Seen {
 }
 
 /// The test's main rule.
-fn judge(view: View, test: &Test, student: Student, seen: Seen) -> Option<(Breach, String)> {
+pub(super) fn judge(view: View, test: &Test, student: Student, seen: Seen) -> Option<(Breach, String)> {
     let due = test.due(student);
     let breach = match (seen, &due) {
         (Seen::Marks(total, max), Due::Marks(marks)) => {
@@ -221,6 +221,10 @@ impl World {
         }
         let owners: BTreeSet<Examiner> = changed.iter().map(|no| self.model.tests[no].owner).collect();
         for owner in owners {
+            if owner == Examiner::Programme {
+                found.extend(self.check_rounds().await);
+                continue;
+            }
             let all = lists.iter().map(|(no, list)| (&self.model.tests[no], list));
             let own: Vec<_> = all.filter(|(test, _)| test.owner == owner).collect();
             found.extend(check_term(&own));
@@ -229,6 +233,7 @@ impl World {
             }
         }
         self.breaches.extend(found);
+        self.cases.extend(self.model.cases_in_rounds());
     }
 
     fn check_portal(&self, lists: &BTreeMap<TestNo, MarkList>) -> Breaches {

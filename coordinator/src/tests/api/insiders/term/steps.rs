@@ -1,5 +1,7 @@
 //! What can happen in a term, and random sequences of it in a plausible order.
 
+mod programme;
+
 use std::fmt;
 
 use rand::{RngExt as _, SeedableRng as _, rngs::StdRng, seq::IndexedRandom as _};
@@ -13,6 +15,14 @@ pub(super) type Student = u8;
 /// The seed of what a student answers.
 pub(super) type Luck = u8;
 
+/// A round's or a repeat's place in a programme's term. It has the tests `2 * place` and the next, one for each trainer.
+pub(super) type RoundNo = u8;
+/// For each of a programme's students from S1 on, the index of their trainer in [`TRAINERS`]. `None` is not on the list.
+pub(super) type List = [Option<u8>; 5];
+
+pub(super) const TRAINERS: [&str; 2] = ["tara", "uma"];
+/// Every term with this remainder is a programme's.
+const PROGRAMME_SEEDS: (u64, u64) = (6, 5);
 pub(super) const CLASS: [Student; 4] = [1, 2, 3, 4];
 pub(super) const LATECOMER: Student = 5;
 
@@ -20,6 +30,8 @@ pub(super) const LATECOMER: Student = 5;
 pub(super) enum Examiner {
     Esha,
     Farid,
+    /// Its manager acts for it.
+    Programme,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -35,6 +47,7 @@ pub(super) enum Source {
     Upload(File),
     Whole(Bank),
     Draw(Bank),
+    /// In a programme, the number is that of a round.
     PostTest(TestNo),
 }
 
@@ -99,6 +112,10 @@ pub(super) enum Step {
     Rule(TestNo, Correction, usize, Option<TestNo>),
     ChooseKeys(TestNo, Right),
     Decide(TestNo, Decision),
+    Import(List),
+    PlanRound(RoundNo, Source),
+    Repeat(RoundNo, RoundNo),
+    OpenRound(RoundNo),
     EndTerm,
 }
 
@@ -120,13 +137,17 @@ struct Dice {
     owners: Vec<Examiner>,
 }
 
-/// Returns a term of three tests of Esha's and one of Farid's.
+/// Returns a term of three tests of Esha's and one of Farid's, or a programme's.
 pub(super) fn generate(seed: u64) -> Vec<Step> {
     let mut dice = Dice {
         random: StdRng::seed_from_u64(seed),
         steps: Vec::new(),
         owners: Vec::new(),
     };
+    if seed % PROGRAMME_SEEDS.0 == PROGRAMME_SEEDS.1 {
+        dice.programme();
+        return dice.steps;
+    }
     for bank in [Bank::Own, Bank::Shared] {
         let file = dice.file();
         dice.steps.push(Step::SaveBank(bank, file, Right::Older));
@@ -178,7 +199,7 @@ impl Dice {
     fn plan(&mut self, test: TestNo, owner: Examiner) {
         let bank = match owner {
             Examiner::Esha => self.pick(&[Bank::Own, Bank::Own, Bank::Shared]),
-            Examiner::Farid => Bank::Shared,
+            Examiner::Farid | Examiner::Programme => Bank::Shared,
         };
         let mut sources = vec![
             Source::Upload(self.file()),
@@ -289,7 +310,18 @@ impl Examiner {
         match self {
             Self::Esha => "esha",
             Self::Farid => "farid",
+            Self::Programme => "meera",
         }
+    }
+
+    /// Returns the path of an operation on all corrections of this owner.
+    pub(super) fn corrections(self, rest: &str) -> String {
+        let query = if self == Self::Programme {
+            "?programme=fln"
+        } else {
+            ""
+        };
+        format!("corrections{rest}{query}")
     }
 }
 
@@ -305,6 +337,7 @@ impl fmt::Display for Source {
 }
 
 impl fmt::Display for Step {
+    #[expect(clippy::too_many_lines, reason = "one sentence for each step")]
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match *self {
             Self::SaveBank(bank, file, right) => write!(
@@ -361,6 +394,18 @@ impl fmt::Display for Step {
                     "The examiner decides about the late answers in test {test}: {decision:?}"
                 )
             }
+            Self::Import(list) => write!(f, "The programme's list gives S1 to S5 the trainers {list:?}"),
+            Self::PlanRound(round, source) => write!(f, "The programme plans round {round} {source}"),
+            Self::Repeat(round, of) => write!(
+                f,
+                "Round {round} repeats round {of} for those absent or below 60 %"
+            ),
+            Self::OpenRound(round) => write!(
+                f,
+                "Round {round} opens, as the tests {} and {}",
+                2 * round,
+                2 * round + 1
+            ),
             Self::EndTerm => write!(f, "The examiners close, decide and show whatever waits for them"),
         }
     }

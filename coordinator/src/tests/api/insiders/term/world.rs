@@ -50,6 +50,20 @@ pub(super) fn without_ballast(settings: &mut CoordinatorSettings) {
     settings.disk.ballast_bytes = 0;
 }
 
+/// Adds an account whose session outlasts the term.
+pub(super) async fn add_account(board: &mut Board, name: &'static str, role: Option<Role>) {
+    let profile = Profile {
+        name: name.into(),
+        roles: role.into_iter().collect(),
+        ..Profile::default()
+    };
+    board.add_profile(name, profile).await;
+    let key = ClusterKey::read(&board.cluster.path("cluster.key")).unwrap();
+    let expires = Instant(Board::now() + 100 * DAY);
+    let session = board.read(|state| account_secrets::session(&key, state.account(name).unwrap(), expires));
+    board.tokens.insert(name, session);
+}
+
 impl World {
     pub(super) async fn new() -> Self {
         let (clock, stranger) = (Arc::<SkippingClock>::default(), restore::stranger());
@@ -59,20 +73,10 @@ impl World {
             without_ballast(settings);
         });
         let mut board = Board::without_accounts(cluster.await).await;
-        let key = ClusterKey::read(&board.cluster.path("cluster.key")).unwrap();
         let officers = ["asha", "bala"].map(|name| (name, Some(Role::Officer)));
         let examiners = [Examiner::Esha, Examiner::Farid].map(|one| (one.account(), None));
         for (name, role) in officers.into_iter().chain(examiners) {
-            let profile = Profile {
-                name: name.into(),
-                roles: role.into_iter().collect(),
-                ..Profile::default()
-            };
-            board.add_profile(name, profile).await;
-            let expires = Instant(Board::now() + 100 * DAY);
-            let session =
-                board.read(|state| account_secrets::session(&key, state.account(name).unwrap(), expires));
-            board.tokens.insert(name, session);
+            add_account(&mut board, name, role).await;
         }
         let offline = json!({ "url": "https://results.example.org", "is_offline": true });
         let invited = board.post("ops", "portals", offline).await.unwrap();
@@ -135,6 +139,10 @@ impl World {
                 self.rule(test, (correction, question), left_out).await
             }
             Step::Decide(test, decision) => self.decide(test, decision).await,
+            Step::Import(list) => self.import(list).await,
+            Step::PlanRound(round, source) => self.plan_round(round, source).await,
+            Step::Repeat(round, original) => self.repeat(round, original).await,
+            Step::OpenRound(round) => self.open_round(round).await,
             Step::EndTerm => Box::pin(self.end_term()).await,
         }?;
         self.settle().await;
@@ -188,10 +196,25 @@ impl World {
     async fn work_in_progress(&self) -> Option<String> {
         let centre = self.board.cluster.running.centre();
         let version = centre.version();
-        for owner in [Examiner::Esha, Examiner::Farid] {
+        let owners = match self.model.list {
+            Some(_) => &[Examiner::Programme][..],
+            None => &[Examiner::Esha, Examiner::Farid],
+        };
+        for round in self.model.rounds.values().filter(|round| round.opens.is_some()) {
+            let path = format!("programmes/fln/rounds/{}/planning", round.name);
+            let planning = self
+                .board
+                .get(Examiner::Programme.account(), &path)
+                .await
+                .unwrap();
+            if planning["is_running"] == true || planning["problems"] != json!([]) {
+                return Some(format!("round {}: {planning}", round.name));
+            }
+        }
+        for owner in owners {
             let progress = self
                 .board
-                .get(owner.account(), "corrections/progress")
+                .get(owner.account(), &owner.corrections("/progress"))
                 .await
                 .unwrap();
             if progress["is_running"] == true {

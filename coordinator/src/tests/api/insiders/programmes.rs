@@ -4,6 +4,7 @@
 mod certificates;
 mod charter;
 mod list;
+mod marks;
 mod people;
 mod progress;
 mod rounds;

@@ -17,7 +17,7 @@ use papers::plural::counted;
 use protocol::wording::and_more;
 
 pub(crate) use self::arguments::RoundCommand;
-use self::arguments::{Confirming, PlanOptions, RoundOptions, Which};
+use self::arguments::{Confirming, PlanOptions, RepeatOptions, RoundOptions, Which};
 use super::{marks, progress};
 use crate::{
     client::Client,
@@ -87,27 +87,9 @@ pub(crate) async fn run(command: RoundCommand, client: &Client, output: &Output)
                 .ask(request)
                 .await
         }
-        RoundCommand::Repeat {
-            which: Which { programme, round },
-            absent,
-            below,
-            options,
-            confirming,
-        } => {
-            let body = NewRepeat {
-                absent,
-                below_percent: below,
-                round: new_round(&options)?,
-            };
-            let request = |confirmed| RepeatRound {
-                programme: programme.clone(),
-                round: round.clone(),
-                confirmed,
-                body: body.clone(),
-            };
-            begin(&programme, confirming, ("Plan", "planned"))
-                .ask(request)
-                .await
+        RoundCommand::Repeat(options) => {
+            let run = begin(&options.which.programme, options.confirming, ("Plan", "planned"));
+            run.repeat(&options).await
         }
         RoundCommand::List(options) => progress::list(options, client, output).await,
         RoundCommand::Show(options) => progress::show(options, client, output).await,
@@ -167,6 +149,21 @@ impl Run<'_> {
             ..with_file(&file)?
         };
         self.confirm(&plan, request).await
+    }
+
+    async fn repeat(&self, options: &RepeatOptions) -> Result<(), Failure> {
+        let body = NewRepeat {
+            absent: options.absent,
+            below_percent: options.below,
+            round: new_round(&options.round)?,
+        };
+        let request = |confirmed| RepeatRound {
+            programme: self.programme.clone(),
+            round: options.which.round.clone(),
+            confirmed,
+            body: body.clone(),
+        };
+        self.ask(request).await
     }
 
     async fn ask<O: Operation<Output = RoundPlan>>(

@@ -49,21 +49,7 @@ pub(crate) enum RoundCommand {
     /// Holds a round again for its absentees, or for those below a mark
     ///
     /// Whatever you leave out comes from the round. People whose marks are still awaited are named and left out.
-    #[command(group = clap::ArgGroup::new("whom").required(true).multiple(true))]
-    Repeat {
-        #[command(flatten)]
-        which: Which,
-        /// For those who have sat neither the round nor a repeat of it
-        #[arg(long, group = "whom")]
-        absent: bool,
-        /// For those whose best marks are below this percentage
-        #[arg(long, value_name = "PERCENT", group = "whom")]
-        below: Option<u8>,
-        #[command(flatten)]
-        options: Box<RoundOptions>,
-        #[command(flatten)]
-        confirming: Confirming,
-    },
+    Repeat(Box<RepeatOptions>),
     /// Writes each person's marks in some rounds to a file
     Marks(marks::MarksOptions),
     /// Shows how a round's questions were answered
@@ -115,6 +101,23 @@ pub(crate) struct PlanOptions {
     /// Keep a file that is drawn from as a bank of its own, although it resembles one
     #[arg(long, requires_all = ["file", "blueprint"])]
     pub(super) new_bank: bool,
+    #[command(flatten)]
+    pub(super) confirming: Confirming,
+}
+
+#[derive(Debug, Args)]
+#[command(group = clap::ArgGroup::new("whom").required(true).multiple(true))]
+pub(crate) struct RepeatOptions {
+    #[command(flatten)]
+    pub(super) which: Which,
+    /// For those who have sat neither the round nor a repeat of it
+    #[arg(long, group = "whom")]
+    pub(super) absent: bool,
+    /// For those whose best marks are below this percentage
+    #[arg(long, value_name = "PERCENT", group = "whom")]
+    pub(super) below: Option<u8>,
+    #[command(flatten)]
+    pub(super) round: RoundOptions,
     #[command(flatten)]
     pub(super) confirming: Confirming,
 }

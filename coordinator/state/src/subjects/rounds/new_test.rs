@@ -77,7 +77,8 @@ impl NewRoundTest {
                 .round_test(*exam)
                 .is_some_and(|test| test.group == self.group)
         };
-        let is_due = round.revision == self.revision && tests.filter(is_own).count() == self.earlier.into();
+        let is_due =
+            round.revision == self.revision && tests.filter(is_own).count() == usize::from(self.earlier);
         let slot = round.slots.get(usize::from(self.slot)).filter(|_| is_due);
         let slot = slot.ok_or_else(|| Rejection::NotPossible("the round has changed meanwhile".into()))?;
         let create = ExaminerCommand::Create(NewTest {

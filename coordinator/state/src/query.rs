@@ -93,7 +93,7 @@ impl State {
     }
 
     /// Returns a node only if it has joined and has not been removed.
-    pub fn member(&self, id: NodeId) -> Option<&NodeRow> {
+    pub fn member_node(&self, id: NodeId) -> Option<&NodeRow> {
         self.node(id)
             .filter(|row| row.contact.is_some() && !self.has_left(id))
     }

@@ -14,7 +14,7 @@ use crate::raft::Centre;
 
 /// Returns the node's district, or `None` if the node has not joined or has been removed.
 pub fn district_of(centre: &Centre, node: NodeId) -> Option<DistrictId> {
-    centre.read(|state| state.member(node).map(|row| row.district))
+    centre.read(|state| state.member_node(node).map(|row| row.district))
 }
 
 /// Checks that the centre has the district of a node that it does not know. The error names the remedy, and fits into
@@ -34,7 +34,7 @@ pub(super) fn was_removed(centre: &Centre, node: NodeId) -> bool {
 
 /// Returns the node's site, or `None` if the node is not a member.
 pub fn site_of(centre: &Centre, node: NodeId) -> Option<Site> {
-    centre.read(|state| state.member(node).and(state.site_of_node(node)))
+    centre.read(|state| state.member_node(node).and(state.site_of_node(node)))
 }
 
 /// Returns the public key that verifies the node's checkpoints.

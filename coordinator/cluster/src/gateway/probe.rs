@@ -46,7 +46,7 @@ impl Gateway {
         Ok(match newcomer {
             Newcomer::Node(id) => GoodToken {
                 whose: state
-                    .member(id)
+                    .member_node(id)
                     .map_or_else(|| format!("node {id}"), |row| row.name.clone()),
                 key_check: None,
             },

@@ -26,7 +26,7 @@ impl Gateway {
             return Ok(());
         }
         let (name, held) = centre.read(|state| {
-            let contact = state.member(node).and_then(|row| row.contact.as_ref());
+            let contact = state.member_node(node).and_then(|row| row.contact.as_ref());
             let held = state.web(node).map(|row| row.request.clone());
             (
                 contact.and_then(|contact| web::name_in(&contact.candidate_url)),
@@ -51,7 +51,8 @@ impl Gateway {
         let inner = &self.inner;
         let found = inner.centre.read(|state| {
             let ca = state.lan_authority()?.clone();
-            let address = lan_authority::address_in(&state.member(node)?.contact.as_ref()?.candidate_url)?;
+            let address =
+                lan_authority::address_in(&state.member_node(node)?.contact.as_ref()?.candidate_url)?;
             Some((ca, address, state.web(node).cloned().unwrap_or_default().chain))
         });
         let Some((ca, address, held)) = found else {

@@ -186,7 +186,7 @@ pub(crate) async fn await_confirmations(service: &Service, is_wanted: impl Fn(Si
 pub(crate) async fn why_disk_is_needed(service: &Service, node: NodeId) -> Option<String> {
     let site = service
         .centre
-        .read(|state| state.member(node).and(state.site_of_node(node)))?;
+        .read(|state| state.member_node(node).and(state.site_of_node(node)))?;
     await_confirmations(service, |_, at| at == site).await;
     let (sessions, now) = (heartbeats::all_sessions(service).await, service.now());
     service.centre.read(|state| {

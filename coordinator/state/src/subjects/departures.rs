@@ -68,7 +68,7 @@ impl State {
     /// Returns an exam's sitting that is running at the node's site or opens within a day, provided that no other node
     /// has joined that site.
     pub fn sitting_that_needs(&self, node: NodeId, at: Instant) -> Option<&Sitting> {
-        let site = self.member(node).and(self.site_of_node(node))?;
+        let site = self.member_node(node).and(self.site_of_node(node))?;
         if self
             .nodes_at(site)
             .any(|(id, row)| id != node && row.contact.is_some())
@@ -88,7 +88,7 @@ impl State {
     fn removal_requests(&self, at: Instant) -> impl Iterator<Item = &ApprovalRow> {
         self.approvals().filter(move |row| {
             let node = row.act.leaving_node();
-            node.is_some_and(|node| self.member(node).is_some()) && self.registry.consent.counts(row, at)
+            node.is_some_and(|node| self.member_node(node).is_some()) && self.registry.consent.counts(row, at)
         })
     }
 
@@ -130,7 +130,7 @@ impl Rules for DepartureCommand {
 
     fn check(&self, state: &State, at: Instant) -> Result<(), Rejection> {
         let node = self.node();
-        state.member(node).ok_or(Rejection::UnknownNode(node))?;
+        state.member_node(node).ok_or(Rejection::UnknownNode(node))?;
         match self {
             Self::Ask { .. } if state.removal_request(node, at).is_none() => {
                 let waiting = state.removal_requests(at).count();

@@ -298,7 +298,7 @@ fn the_last_node_of_a_district_in_an_exam_leaves_only_with_another_persons_appro
 
     world.apply(ask("Dev", 3));
     world.refused(approve(&world, "Esha"));
-    assert!(world.state.member(NODE).is_some());
+    assert!(world.state.member_node(NODE).is_some());
     world.apply(approve(&world, "Asha"));
     assert!(world.state.has_left(NODE) && waiting(&world).is_empty());
     assert_eq!(world.state.cluster().unwrap().token_key, Hash([3; 32]));

@@ -47,7 +47,7 @@ fn a_node_that_left_is_nobody_and_its_name_is_free() {
     world.deliver(&[&frames[0]]);
     world.apply(remove(1));
     assert_eq!(world.apply(remove(1)), Outcome::Done, "the answer was lost");
-    assert!(world.state.has_left(NodeId(1)) && world.state.member(NodeId(1)).is_none());
+    assert!(world.state.has_left(NodeId(1)) && world.state.member_node(NodeId(1)).is_none());
     assert_eq!(world.state.directory().nodes, []);
     assert_eq!(world.refused(join(1, b"Mumbai")), Rejection::JoinUnknown);
     let again = world.apply(token("Mumbai-1"));

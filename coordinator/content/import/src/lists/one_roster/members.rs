@@ -48,7 +48,7 @@ pub(in crate::lists) fn read(
             return Ok(None);
         }
         let users = Sheet::read(bytes, USERS)?;
-        return people(users, None, None, &Classes::default(), centre).map(Some);
+        return Ok(Some(people(users, None, None, &Classes::default(), centre)));
     };
     if has_only_changes(&archive) {
         return Err(ImportErrors::only(0, &Problem::OnlyChanges));
@@ -64,7 +64,7 @@ pub(in crate::lists) fn read(
         _ => Classes::default(),
     };
     let (users, roles) = (Sheet::of(&archive, USERS)?, optional(ROLES)?);
-    people(users, roles.as_ref(), Some(&orgs), &classes, centre).map(Some)
+    Ok(Some(people(users, roles.as_ref(), Some(&orgs), &classes, centre)))
 }
 
 fn is_users_file(bytes: &[u8]) -> bool {
@@ -88,7 +88,7 @@ fn people(
     orgs: Option<&Orgs>,
     classes: &Classes,
     centre: Centre<'_>,
-) -> Result<(Table, Vec<String>), ImportErrors> {
+) -> (Table, Vec<String>) {
     let is_active =
         |row: &&Row| users.cell(row, "enableduser").eq_ignore_ascii_case("true") && !is_deleted(&users, row);
     let with_role = |role: &'static str| {
@@ -126,6 +126,11 @@ fn people(
         cells: iter::once("ID").chain(headers).map(str::to_owned).collect(),
         ..Row::default()
     };
+    // The organisations say nothing if the programme has one district, and none is named like it.
+    let only = match centre.districts {
+        [only] if orgs.is_some_and(|orgs| orgs.0.values().all(|org| !org.is_known)) => Some(*only),
+        _ => None,
+    };
     let rows = rows.into_iter().map(|row| {
         let id = ["identifier", "username"]
             .into_iter()
@@ -137,40 +142,41 @@ fn people(
         if let Some(orgs) = orgs {
             let org = org_of(&users, row, holders.as_ref());
             let school = orgs.0.get(&org).map_or_default(|own| own.name.clone());
-            // The organisations say nothing if the programme has one district, and none is named like it.
-            let district = match centre.districts {
-                [only] if !orgs.0.values().any(|org| org.is_known) => (*only).to_owned(),
-                _ => orgs.district(&org),
-            };
+            let district = only.map_or_else(|| orgs.district(&org), str::to_owned);
             person.cells.extend([district, school]);
         }
-        if let Some(class) = classes
-            .of_students
-            .get(users.cell(row, "sourcedid"))
-            .and_then(|all| all.first())
-        {
-            let trainer = classes
-                .teachers
-                .get(class)
-                .and_then(|id| trainers.get(id.as_str()));
-            person
-                .cells
-                .extend([trainer, classes.titles.get(class)].map(|text| text.cloned().unwrap_or_default()));
-        }
+        person
+            .cells
+            .extend(classes.cells(users.cell(row, "sourcedid"), &trainers));
         person
     });
     users.table.rows = iter::once(header).chain(rows).collect();
-    let mut notes = vec![format!(
-        "The file is a OneRoster export, and the people are its {role}s."
-    )];
-    let several = classes.of_students.values().filter(|all| all.len() > 1).count();
-    notes.extend((several > 0).then(|| {
-        format!("Students in several classes: {several}. The batch of each is their homeroom, or else their first class.")
-    }));
-    Ok((users.table, notes))
+    (users.table, classes.notes(role))
 }
 
 impl Classes {
+    /// Returns a student's trainer and batch, or nothing if they are in no class.
+    fn cells(&self, student: &str, trainers: &HashMap<&str, String>) -> Vec<String> {
+        let Some(class) = self.of_students.get(student).and_then(|all| all.first()) else {
+            return Vec::new();
+        };
+        let trainer = self.teachers.get(class).and_then(|id| trainers.get(id.as_str()));
+        [trainer, self.titles.get(class)]
+            .map(|text| text.cloned().unwrap_or_default())
+            .into()
+    }
+
+    fn notes(&self, role: &str) -> Vec<String> {
+        let mut notes = vec![format!(
+            "The file is a OneRoster export, and the people are its {role}s."
+        )];
+        let several = self.of_students.values().filter(|all| all.len() > 1).count();
+        notes.extend((several > 0).then(|| {
+            format!("Students in several classes: {several}. The batch of each is their homeroom, or else their first class.")
+        }));
+        notes
+    }
+
     fn new(classes: &Sheet, enrolments: &Sheet, today: &str) -> Self {
         let current = classes.rows().filter(|row| !is_deleted(classes, row));
         let rows: HashMap<_, _> = current.map(|row| (classes.cell(row, "sourcedid"), row)).collect();

@@ -100,8 +100,12 @@ impl Position {
                 .trail
                 .push(("/banks".into(), t("banks.shared_banks").into()));
         }
-        if let ["programmes", programme, rest @ ..] = &parts[..] {
-            position.add_programme(cx, programme, rest).await;
+        match (&parts[..], cx.programme()) {
+            (["programmes", programme, rest @ ..], _) => position.add_programme(cx, programme, rest).await,
+            (["banks" | "candidates", ..], Some(programme)) => {
+                position.add_programme(cx, programme, &parts).await
+            }
+            _ => {}
         }
         position.trail.retain(|(above, _)| above != address.path());
         position

@@ -22,7 +22,7 @@ use state::{
 };
 
 use self::test_progress::{Survey, TestProgress};
-use super::rounds;
+use super::rounds::{self, find};
 use crate::{
     Caller, Handler, Service, ServiceError, blocking, exam_day::deliveries::Sessions, lookup,
     machines::heartbeats,
@@ -78,7 +78,7 @@ impl Handler for GetRound {
 }
 
 /// Returns the tests of a round that the caller may see, including those that lost all their people.
-pub(crate) fn own_tests(
+fn own_tests(
     state: &State,
     caller: &Caller,
     programme: ExaminerId,
@@ -93,18 +93,6 @@ pub(crate) fn own_tests(
 pub(crate) fn first_start(round: &Round) -> Instant {
     let starts = round.slots.iter().flat_map(|slot| &slot.opens);
     starts.min().copied().unwrap_or_default()
-}
-
-fn find(service: &Service, name: &str, round: &str) -> Result<(ExaminerId, RoundId), ServiceError> {
-    let programme = lookup::programme(service, name)?;
-    let exists = |id: &RoundId| service.centre.read(|state| state.round(programme, *id).is_some());
-    let id = round.parse().ok().filter(exists).ok_or_else(|| {
-        ServiceError::not_found(format!(
-            "programme {name} has no round {}; give a number from its list of rounds, such as 2 or 2.1",
-            round.escape_debug()
-        ))
-    })?;
-    Ok((programme, id))
 }
 
 fn need_named(name: &str) -> Result<NeedKind, ServiceError> {

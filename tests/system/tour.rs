@@ -101,7 +101,7 @@ async fn the_tour_ends_at_a_portal_with_a_published_sample_even_after_an_interru
         status.contains("portal: running") && status.contains(&url),
         "{status}"
     );
-    the_examiner_has_held_both_tests(&cluster, &me).await?;
+    the_programme_has_held_both_rounds(&cluster, &me).await?;
     the_school_has_its_own_nodes(&cluster).await
 }
 
@@ -169,22 +169,19 @@ async fn there_is_an_exam_at_each_stage(cluster: &Cluster, newcomer: &SignIn) ->
     Ok(())
 }
 
-async fn the_examiner_has_held_both_tests(cluster: &Cluster, me: &str) -> Result<()> {
-    let token = cluster.path("trainer.token").display().to_string();
+async fn the_programme_has_held_both_rounds(cluster: &Cluster, me: &str) -> Result<()> {
+    let token = cluster.path("manager.token").display().to_string();
     let ask = async |command: &[&str]| cluster.ctl(&[command, &["--token-file", &token]].concat()).await;
-    assert_eq!(ask(&["test", "list"]).await?["total"], 2);
-    let mut totals = Vec::new();
-    for test in ["test-training", "test-training-after"] {
-        let marks = ask(&["test", "marks", test]).await?;
-        totals.push(
-            marks[0]["marks"]["total"]
-                .as_str()
-                .context("no marks")?
-                .parse::<f64>()?,
+    let rounds = ask(&["round", "list", "training"]).await?["rounds"].take();
+    for round in [&rounds[0], &rounds[1]] {
+        assert!(
+            round["tests_shown"] == 2 && round["counts"]["done"] == 8,
+            "{rounds}"
         );
     }
-    assert!(totals[0] < totals[1], "{totals:?}");
-    let slip = &ask(&["test", "slips", "test-training"]).await?[0];
+    let certificates = ask(&["programme", "certificates", "show", "training"]).await?;
+    assert!(certificates["rule"]["hours"] == 30, "{certificates}");
+    let slip = &ask(&["round", "slips", "training", "2"]).await?["groups"][0]["slips"][0];
     let teacher = sign_in_of(cluster, "training-codes.csv", &slip["number"].to_string())?;
     let sign_in = format!(
         "Candidate {} {}",

@@ -2,9 +2,17 @@
 import assert from "node:assert/strict";
 import { Desk } from "./desk.mjs";
 import { PASSWORD, activate } from "./people.mjs";
+import { Candidate } from "./system.mjs";
 
 /** Both keys are the first option. */
 export const questions = (subject) => ["stem,a,b,key", `What helps a child with ${subject}?,Practice,Haste,A`, `Who leads in ${subject}?,Pupil,Bell,A`];
+
+/** Begins the test of a slip's teacher with these options chosen. Returns what makes her hand in. */
+export async function begins({ address, candidate, code }, sitting, choices) {
+  const teacher = new Candidate(address, candidate, code);
+  await teacher.begin(sitting, choices.map((choice) => ({ choice })));
+  return () => teacher.handIn();
+}
 
 export class Examiner extends Desk {
   actions = [];
@@ -39,15 +47,16 @@ export class Examiner extends Desk {
   }
 
   /** Opens every link that her pages lead to. None is refused, and none speaks of what is the board's. Returns the addresses. */
-  async opensEveryLink() {
+  async opensEveryLink(first = "/tests", read = () => {}) {
     // Each address has the page against which its links resolve. For a fragment, that is the page that loads it.
-    const found = new Map([["/tests", undefined]]);
+    const found = new Map([[first, undefined]]);
     for (const [address, loader] of found) {
       const response = await this.page.request.get(address);
       assert.equal(response.status(), 200, `${this.name}: ${address}`);
       if (!response.headers()["content-type"].startsWith("text/html") || response.headers()["content-disposition"]) continue;
       const html = await response.text();
       assert.doesNotMatch(html, /second officer|two officers|six digits/iu, address);
+      read(html);
       const base = loader ?? response.url();
       for (const [, kind, link] of html.matchAll(/(<a [^>]*?href|data-load)="([^"#]+)/gu)) {
         const url = new URL(link.replaceAll(/&(?:amp|#38);/gu, "&"), base);

@@ -158,7 +158,7 @@ async fn browser_makes_a_class_test_with_two_officers() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn browser_holds_a_training_in_two_districts_without_an_officer() -> Result<()> {
+async fn browser_holds_a_training_and_a_programme_without_an_officer() -> Result<()> {
     if !super::is_ready() {
         return Ok(());
     }

@@ -1,4 +1,4 @@
-//! The sample's officers and its examiner. They are ordinary accounts whose passwords and authenticator secrets are
+//! The sample's officers and its programme's manager. They are ordinary accounts whose passwords and authenticator secrets are
 //! stored in the data directory, so that this program can sign them in, act as them, and print their links.
 
 use std::{
@@ -17,12 +17,12 @@ use totp_rs::Totp;
 use crate::{demo::plan::Plan, role::Role};
 
 pub(crate) const NAMES: [&str; 2] = ["Controller", "Secretary"];
-pub(crate) const EXAMINER: &str = "Trainer";
+pub(crate) const MANAGER: &str = "Manager";
 
 #[derive(Serialize, Deserialize)]
 struct Secrets {
     password: String,
-    /// An examiner has no authenticator.
+    /// The manager has no authenticator.
     totp_uri: Option<String>,
     /// The start of the authenticator's last step whose code this program has used, in seconds since 1970.
     #[serde(default)]
@@ -124,7 +124,7 @@ async fn approve(plan: &Plan, officer: &str, command: &[&str], typed: &str) -> R
     Ok(())
 }
 
-/// Returns the console's address and a sign-in link for each sample officer and the examiner. Each link uses a different
+/// Returns the console's address and a sign-in link for each sample officer and the manager. Each link uses a different
 /// coordinator, so one browser can be signed in as all.
 pub(crate) async fn links(plan: &Plan) -> Result<String> {
     let mut text = format!(
@@ -133,7 +133,7 @@ pub(crate) async fn links(plan: &Plan) -> Result<String> {
     );
     let officers = NAMES
         .into_iter()
-        .chain([EXAMINER])
+        .chain([MANAGER])
         .zip(plan.coordinators())
         .filter(|(name, _)| file(plan, name, "json").exists());
     for (name, coordinator) in officers {

@@ -2,7 +2,7 @@
 //! anything else is left unchanged.
 //!
 //! The sample has an exam at each stage of its life. The exam in `upcoming` is being prepared, the one in `running` can
-//! be sat now, and those in `published` are closed. An examiner holds the tests in `training`.
+//! be sat now, and those in `published` are closed. The programme in `training` has held two rounds.
 
 pub(crate) mod published;
 mod running;
@@ -117,8 +117,8 @@ async fn fill(system: &mut System, teachers: usize, say: &dyn Fn(&str)) -> anyho
         running::add(system, teachers).await?;
         say("registering applicants for next week's exam");
         upcoming::add(system).await?;
-        say("adding an examiner, with a district of her own");
-        training::add_examiner(system).await?;
+        say("adding a programme's manager, with a district of her own");
+        training::add_manager(system).await?;
     }
     // Strict mode begins with the last step of `staff::add`.
     if !is_strict(system).await? {

@@ -1,14 +1,15 @@
-//! The sample's training: the officers share a bank, and an examiner holds a pre-test and a post-test from it. Each step
-//! first asks the centre whether it was done.
+//! The sample's training, which is a programme. The officers share a bank and approve a certificate, and the manager holds a
+//! pre-test and a post-test. Each step first asks the centre whether it was done.
 
 use std::{fmt::Write, fs, time::Duration};
 
 use anyhow::{Context, Result, bail};
+use protocol::ids::SittingId;
 use serde_json::Value;
 
 use super::rows;
 use crate::demo::{
-    officers::{self, EXAMINER},
+    officers::{self, MANAGER},
     plan::{Plan, TRAINING},
     sample::{self, published},
     sign_ins::SignIn,
@@ -16,9 +17,8 @@ use crate::demo::{
     system::System,
 };
 
-const BANK: &str = "Teaching aptitude training";
-const PRE_TEST: &str = "test-training";
-const POST_TEST: &str = "test-training-after";
+const TITLE: &str = "Teaching aptitude training";
+const PROGRAMME: &str = "training";
 
 /// For each teacher, how many questions they know before and after the training.
 const KNOWN: [[u16; 2]; 8] = [
@@ -32,59 +32,72 @@ const KNOWN: [[u16; 2]; 8] = [
     [11, 22],
 ];
 
-/// The number of polls, two minutes in total, to wait for a test's marks.
+/// The number of polls, two minutes in total, to wait for a round's marks.
 const POLLS_MAX: usize = 240;
 const PAUSE: Duration = Duration::from_millis(500);
 
-/// Adds the training's district and its examiner, in a system that has no officers yet.
-pub(super) async fn add_examiner(system: &mut System) -> Result<()> {
+/// Adds the training's district and its manager, in a system that has no officers yet.
+pub(super) async fn add_manager(system: &mut System) -> Result<()> {
     let has = |list: &Value, name: &str| rows(list).iter().find(|row| row["name"] == name).cloned();
     if has(&system.ask(&["district", "list"]).await?, "Satara").is_none() {
         system.ask(&["district", "add", "Satara"]).await?;
     }
-    let account = has(&system.ask(&["account", "list"]).await?, EXAMINER);
+    let account = has(&system.ask(&["account", "list"]).await?, MANAGER);
     if account.is_none() {
         system
-            .ask(&[
-                "account",
-                "add",
-                EXAMINER,
-                "--examiner",
-                "--districts",
-                TRAINING.0,
-            ])
+            .ask(&["account", "add", MANAGER, "--examiner", "--districts", TRAINING.0])
             .await?;
     }
     if account.is_none_or(|row| row["active"] != true) {
-        let invitation = system.ask(&["account", "invitation", EXAMINER]).await?;
+        let invitation = system.ask(&["account", "invitation", MANAGER]).await?;
         let code = invitation["code"].as_str().unwrap_or_default();
-        officers::activate(&system.plan, EXAMINER, code).await?;
+        officers::activate(&system.plan, MANAGER, code).await?;
     }
     Ok(fs::write(system.plan.training_mark(), "")?)
 }
 
-/// Holds both tests, and writes the teachers' sign-ins to a file.
+/// Holds both rounds, and writes the teachers' sign-ins to a file.
 pub(super) async fn hold(plan: &Plan) -> Result<()> {
     let bank = share_bank(plan).await?;
+    approve(plan).await?;
     let list = plan.data.join("training-teachers.csv");
     fs::write(&list, teachers())?;
-    let list = list.to_string_lossy();
-    let title = format!("{BANK}, pre-test");
-    sit(
-        plan,
-        (PRE_TEST, 0),
-        &["--names", &list, "--bank", &bank, "--title", &title],
-    )
-    .await?;
-    let title = format!("{BANK}, post-test");
-    sit(plan, (POST_TEST, 1), &["--again", PRE_TEST, "--title", &title]).await?;
-    let slips = officers::ask(plan, EXAMINER, &["test", "slips", PRE_TEST]).await?;
+    let import = ["programme", "import", PROGRAMME, &list.to_string_lossy()];
+    officers::ask(plan, MANAGER, &import).await?;
+    let title = format!("{TITLE}, pre-test");
+    sit(plan, 0, &["--bank", &bank, "--title", &title, "--minutes=30"]).await?;
+    let teachers = sit(plan, 1, &[]).await?;
     let mut codes = csv::Writer::from_path(plan.training_codes())?;
     codes.write_record(["number", "name", "district", "access_code"])?;
-    for who in sign_ins(&slips)? {
+    for (who, _) in teachers {
         codes.write_record([who.candidate.to_string(), who.name, who.district, who.access_code])?;
     }
     Ok(codes.flush()?)
+}
+
+/// Has the officers approve the programme, and a certificate for whoever has 70 % in the post-test.
+async fn approve(plan: &Plan) -> Result<()> {
+    let ask = async |command: &[&str]| officers::ask(plan, MANAGER, command).await;
+    if rows(&ask(&["programme", "list"]).await?).is_empty() {
+        let flags = [
+            "--name",
+            PROGRAMME,
+            "--manager",
+            MANAGER,
+            "--districts",
+            TRAINING.0,
+        ];
+        officers::both(plan, &[&["programme", "add", TITLE], &flags[..]].concat()).await?;
+    }
+    if ask(&["programme", "certificates", "show", PROGRAMME]).await?["rule"].is_null() {
+        let rule = ["--title", TITLE, "--hours=30", "--sat=1", "--at-least=2=70"];
+        officers::both(
+            plan,
+            &[&["programme", "certificates", "rule", PROGRAMME], &rule[..]].concat(),
+        )
+        .await?;
+    }
+    Ok(())
 }
 
 /// Returns the shared bank's paper.
@@ -95,7 +108,7 @@ async fn share_bank(plan: &Plan) -> Result<String> {
         let file = plan.data.join("training-bank.csv");
         fs::write(&file, sample::PAPER)?;
         let file = file.to_string_lossy();
-        officers::ask(plan, first, &["paper", "share", &file, "--title", BANK, "--yes"]).await?;
+        officers::ask(plan, first, &["paper", "share", &file, "--title", TITLE, "--yes"]).await?;
     }
     let bank = listed().await?;
     if let Some(request) = bank["request"].as_str() {
@@ -108,63 +121,69 @@ async fn share_bank(plan: &Plan) -> Result<String> {
 }
 
 fn teachers() -> String {
-    let mut csv = String::from("Staff number,Name,Block\n");
+    let mut csv = String::from("Staff number,Name,Trainer,Block\n");
     for index in 1..=KNOWN.len() {
         let block = ["Karad", "Wai"][index % 2];
         // Writing to a string cannot fail.
-        let _ = writeln!(csv, "STR{index:04},{},{block}", sample::name(1, 60 + index));
+        let _ = writeln!(
+            csv,
+            "STR{index:04},{},{block} trainer,{block}",
+            sample::name(1, 60 + index)
+        );
     }
     csv
 }
 
-/// Creates a test, lets the teachers sit it, and waits until it has closed and shown the marks by itself. `round` is an
-/// index into the rows of [`KNOWN`].
-async fn sit(plan: &Plan, (name, round): (&str, usize), flags: &[&str]) -> Result<()> {
-    let ask = async |command: &[&str]| officers::ask(plan, EXAMINER, command).await;
-    let listed = ask(&["test", "list"]).await?;
-    let known = rows(&listed["tests"]).iter().find(|row| row["name"] == name);
-    if known.is_none_or(|row| {
-        !matches!(
-            row["step"].as_str(),
-            Some("running" | "over" | "closing" | "closed")
-        )
-    }) {
+/// Plans a round, lets the teachers sit it, and waits until its tests have shown the marks by themselves. `index` counts the
+/// rounds from 0. Returns the teachers in the order of the list, each with their sitting.
+async fn sit(plan: &Plan, index: usize, flags: &[&str]) -> Result<Vec<(SignIn, SittingId)>> {
+    let ask = async |command: &[&str]| officers::ask(plan, MANAGER, command).await;
+    let round = (index + 1).to_string();
+    if rows(&ask(&["round", "list", PROGRAMME]).await?["rounds"]).len() <= index {
         ask(&[
-            &["test", "create", "--name", name, "--opens=now", "--minutes=30"],
+            &["round", "plan", PROGRAMME, "--slot=Morning=now", "--yes"],
             flags,
         ]
         .concat())
         .await?;
     }
-    let test = ask(&["test", "show", name]).await?;
-    if test["ending"]["step"] == "sit" {
-        let sitting = serde_json::from_value(test["batches"][0]["sitting"].clone())?;
-        let teachers = sign_ins(&ask(&["test", "slips", name]).await?)?;
-        let sittings = teachers.iter().zip(KNOWN);
-        let sittings =
-            sittings.map(|(who, known)| scripted::sit(plan, who, sitting, published::answers(known[round])));
-        futures::future::try_join_all(sittings).await?;
-    }
+    let mut has_sat = false;
     for _ in 0..POLLS_MAX {
-        if ask(&["test", "show", name]).await?["ending"]["step"] == "done" {
-            return Ok(());
+        let row = ask(&["round", "show", PROGRAMME, &round]).await?["row"].take();
+        let teachers = async || sign_ins(&ask(&["round", "slips", PROGRAMME, &round]).await?);
+        if row["stage"] == "done" {
+            return teachers().await;
+        }
+        if !has_sat && row["planning"].is_null() && row["stage"] == "under-way" {
+            let teachers = teachers().await?;
+            let sittings = teachers.iter().zip(KNOWN).map(|((who, sitting), known)| {
+                scripted::sit(plan, who, *sitting, published::answers(known[index]))
+            });
+            futures::future::try_join_all(sittings).await?;
+            has_sat = true;
         }
         tokio::time::sleep(PAUSE).await;
     }
     bail!(
-        "{name} shows no marks: {}",
-        ask(&["test", "show", name]).await?["ending"]
+        "round {round} shows no marks: {}",
+        ask(&["round", "show", PROGRAMME, &round]).await?["row"]
     )
 }
 
-fn sign_ins(slips: &Value) -> Result<Vec<SignIn>> {
+fn sign_ins(found: &Value) -> Result<Vec<(SignIn, SittingId)>> {
     let sign_in = |slip: &Value| {
-        Ok(SignIn {
+        let who = SignIn {
             candidate: serde_json::from_value(slip["number"].clone())?,
             name: serde_json::from_value(slip["name"].clone())?,
             district: TRAINING.0.to_owned(),
             access_code: serde_json::from_value(slip["access_code"].clone())?,
-        })
+        };
+        Ok((who, serde_json::from_value(slip["sitting"].clone())?))
     };
-    rows(slips).iter().map(sign_in).collect()
+    let slips = rows(&found["groups"])
+        .iter()
+        .flat_map(|group| rows(&group["slips"]));
+    let mut all: Vec<_> = slips.map(sign_in).collect::<Result<_>>()?;
+    all.sort_by_key(|(who, _)| who.candidate);
+    Ok(all)
 }

@@ -109,9 +109,25 @@ impl State {
     pub fn disqualifications(&self, exam: ExamId) -> BTreeMap<CandidateId, &str> {
         let standing = self.standing_orders(exam);
         let orders = self
+            .orders_of(exam)
+            .filter(|one| one.value.kind == Hold::Disqualify);
+        orders
+            .flat_map(|one| &one.value.candidates)
+            .filter(|id| standing.kind(**id) == Some(Hold::Disqualify))
+            .filter_map(|id| Some((*id, standing.get(*id)?.order.value.reason.as_str())))
+            .collect()
+    }
+
+    /// Returns a counter that grows with each change to the list of debarred people, and with each order on results
+    /// (such as a disqualification) in any exam.
+    pub fn sanctions_version(&self) -> usize {
+        let tables = &self.subjects.debarments;
+        let added = tables.last.get(&()).map_or(0, |last| *last as usize);
+        let lifted = added - tables.entries.len();
+        let orders = self
             .exams_with_orders()
             .into_iter()
-            .flat_map(|exam| self.orders_of(exam));
+            .flat_map(|exam| self.orders_of(exam.id()));
         added + lifted + orders.count()
     }
 }

@@ -127,7 +127,7 @@ impl State {
         let orders = self
             .exams_with_orders()
             .into_iter()
-            .flat_map(|exam| self.orders_of(exam.id()));
+            .flat_map(|exam| self.orders_of(exam));
         added + lifted + orders.count()
     }
 }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use exams::fold;
 use ops_api::programmes::planning::NewSlot;
-use protocol::{ids::DistrictId, time::Instant};
+use protocol::{hall::Day, ids::DistrictId, time::Instant, zone::Zone};
 use state::{
     examiners::ExaminerId,
     programme_lists::Group,
@@ -22,21 +22,30 @@ const JUST_OPENED_MS: i64 = 5 * 60_000;
 /// A trainer, or the district of groups that have none.
 type Host = Result<ExaminerId, DistrictId>;
 
-/// How many groups each trainer has in each slot of a round.
+/// How many groups each trainer has in each slot on each day.
 pub(super) struct Placement<'a> {
     round: &'a Round,
+    zone: &'a Zone,
     now: Instant,
-    taken: BTreeMap<(Host, u8, Instant), usize>,
+    taken: BTreeMap<(Host, u8, Day), usize>,
 }
 
 impl<'a> Placement<'a> {
-    pub(super) fn new(round: &'a Round, now: Instant) -> Self {
+    pub(super) fn new(round: &'a Round, zone: &'a Zone, now: Instant) -> Self {
         let taken = BTreeMap::new();
-        Self { round, now, taken }
+        Self {
+            round,
+            zone,
+            now,
+            taken,
+        }
     }
 
     pub(super) fn occupy(&mut self, group: &Group, slot: u8, opens: Instant) {
-        *self.taken.entry((host(group), slot, opens)).or_default() += 1;
+        *self
+            .taken
+            .entry((host(group), slot, self.zone.day(opens)))
+            .or_default() += 1;
     }
 
     /// Finds and occupies a time for a group, in the slot `only` if that is given.
@@ -46,7 +55,12 @@ impl<'a> Placement<'a> {
             let days = self.round.opens(group.district, slot).iter();
             days.map(move |opens| (*opens, slot))
         });
-        let uses = |(opens, slot)| self.taken.get(&(host(group), slot, opens)).copied().unwrap_or(0);
+        let uses = |(opens, slot)| {
+            self.taken
+                .get(&(host(group), slot, self.zone.day(opens)))
+                .copied()
+                .unwrap_or(0)
+        };
         let (uses, (opens, slot)) = all
             .filter(|(opens, _)| is_in_time(self.round, *opens, self.now))
             .map(|one| (uses(one), one))

@@ -3,15 +3,13 @@
 
 use std::{collections::BTreeMap, time::Duration};
 
+use cluster::clock::Confidence;
 use daemon::{CancellationToken, Clock as _};
 use futures::{
     StreamExt as _,
     stream::{self, FuturesUnordered},
 };
-use protocol::{
-    ids::{CandidateId, SittingId},
-    time::Instant,
-};
+use protocol::ids::{CandidateId, SittingId};
 use state::{
     State,
     rounds::{PROBLEMS_MAX, Progress, Round, RoundCommand, Stage},
@@ -91,7 +89,7 @@ fn revisions(state: &State, (programme, id): Key) -> (u32, u64) {
 }
 
 fn due_rounds(service: &Service, state: &State, watch: &BTreeMap<Key, Watched>) -> Vec<(Key, Caller)> {
-    let (now, now_ms) = (service.now(), service.clock.monotonic_ms());
+    let now_ms = service.clock.monotonic_ms();
     let is_due = |key: Key, round: &Round| {
         let stage = state.round_progress(key.0, key.1).map(|noted| noted.stage);
         let is_needed = |last: &Watched| match last.retry {
@@ -104,7 +102,7 @@ fn due_rounds(service: &Service, state: &State, watch: &BTreeMap<Key, Watched>) 
                         .departed
                         .iter()
                         .any(|(sitting, id)| state.has_begun(*sitting, *id))
-                    || is_over(state, key, round, now)
+                    || is_over(service, state, key, round)
             }
         };
         stage != Some(Stage::Over) && watch.get(&key).is_none_or(is_needed)
@@ -118,12 +116,14 @@ fn due_rounds(service: &Service, state: &State, watch: &BTreeMap<Key, Watched>) 
         .collect()
 }
 
-/// Whether no change of the list can reach a round any more.
-fn is_over(state: &State, (programme, id): Key, round: &Round, now: Instant) -> bool {
+/// Whether no change of the list can reach a round any more. A wrong clock must not decide that.
+fn is_over(service: &Service, state: &State, (programme, id): Key, round: &Round) -> bool {
+    let now = service.now();
     let mut tests = state
         .tests_of_round(programme, id)
         .filter_map(|exam| state.round_terms(exam));
     !placement::has_time_left(round, now)
+        && service.clock.confidence() == Confidence::Confirmed
         && tests.all(|terms| {
             terms.is_cancelled()
                 || state.closing_of(terms.original).is_some()
@@ -147,17 +147,18 @@ async fn take_pass(service: Service, (key, caller): (Key, Caller), pause_ms: u64
         pass.fail("the round", &error);
         Vec::new()
     });
-    if pass.progress.stage == Stage::Running {
+    // A first failure may be a passing one, such as a paper number that another coordinator has just taken.
+    if pass.progress.stage == Stage::Running && (pass.failures.is_empty() || pause_ms > 0) {
         pass.progress.stage = Stage::Tried;
     }
-    let is_reported = pass.is_current() && pass.report().await;
+    let has_failed = pass.is_current() && !(pass.report().await && pass.failures.is_empty());
     let pause_ms = (2 * pause_ms).clamp(RETRY_MS_MIN, RETRY_MS_MAX);
     let next_ms = pass.service.clock.monotonic_ms() + pause_ms;
     let watched = Watched {
         is_busy: false,
         revisions: pass.progress.revisions,
         departed,
-        retry: (!(is_reported && pass.failures.is_empty())).then_some((pause_ms, next_ms)),
+        retry: has_failed.then_some((pause_ms, next_ms)),
     };
     (key, watched)
 }
@@ -178,8 +179,14 @@ impl Pass {
                 let work = Work::new(state, key, round, now);
                 // Once the last slot has passed, newcomers are simply left for a repeat.
                 let matters = placement::has_time_left(round, now) || work.tests.is_empty();
-                let problems = matters.then(|| preview::unplaced(state, round, &work, now));
-                Ok::<_, ServiceError>((round.clone(), work, problems, is_over(state, key, round, now)))
+                let misfits = [work.unmoved.as_slice(), &work.unplaced].concat();
+                let problems = matters.then(|| preview::unplaced(state, round, &misfits, now));
+                Ok::<_, ServiceError>((
+                    round.clone(),
+                    work,
+                    problems,
+                    is_over(&service, state, key, round),
+                ))
             })?;
             work.tests.retain(Wanted::needs_step);
             let steps = Steps::new(service, caller, (key, &round), &work.tests)?;

@@ -14,7 +14,7 @@ use state::{
 
 use super::{
     Key, placement, times,
-    work::{Wanted, Work},
+    work::{Misfit, Wanted, Work},
 };
 use crate::{Service, exam_day::board_days, prepare::class_tests::is_served, query::district_name};
 
@@ -49,15 +49,19 @@ pub(super) fn describe(
                 "{place} has no exam server of its own; ask an officer to add one before the round starts"
             )
         });
+        // A move is not refused for a batch that had no test before it either.
+        let mut misfits = unplaced(state, round, &work.unplaced, now);
+        let is_new = work.tests.iter().all(|test| test.exam.is_none());
+        let left_out = if is_new {
+            Vec::new()
+        } else {
+            std::mem::take(&mut misfits)
+        };
+        misfits.extend(unplaced(state, round, &work.unmoved, now));
         let plan = RoundPlan {
             opened: work.tests.iter().filter(|test| test.has_opened).count() as u32,
-            warnings: unserved.collect(),
-            refusals: [
-                unplaced(state, round, &work, now),
-                bounds(state, &work),
-                clashes(state, key, round, &timed),
-            ]
-            .concat(),
+            warnings: unserved.chain(left_out).collect(),
+            refusals: [misfits, bounds(state, &work), clashes(state, key, round, &timed)].concat(),
             ..summary(state, key, round, &tests)
         };
         (plan, starts)
@@ -137,8 +141,8 @@ pub(super) fn label(state: &State, group: &Group) -> String {
 }
 
 /// Says which groups have no slot, and what would help.
-pub(super) fn unplaced(state: &State, round: &Round, work: &Work, now: Instant) -> Vec<String> {
-    let text = |(group, only): &(Group, Option<u8>)| {
+pub(super) fn unplaced(state: &State, round: &Round, groups: &[Misfit], now: Instant) -> Vec<String> {
+    let text = |(group, only): &Misfit| {
         let slots = (0..round.slots.len() as u8).filter(|slot| only.is_none_or(|only| only == *slot));
         let mut all = slots.flat_map(|slot| round.opens(group.district, slot));
         let name = only.and_then(|slot| round.slots.get(usize::from(slot)));
@@ -153,19 +157,14 @@ pub(super) fn unplaced(state: &State, round: &Round, work: &Work, now: Instant) 
         };
         format!("{} does not fit, because {why}", label(state, group))
     };
-    let more = work.unplaced.len().saturating_sub(NAMED_MAX);
+    let more = groups.len().saturating_sub(NAMED_MAX);
     let more = (more > 0).then(|| {
         format!(
             "{} not fit either",
             counted(more, "more batch does", "more batches do")
         )
     });
-    work.unplaced
-        .iter()
-        .take(NAMED_MAX)
-        .map(text)
-        .chain(more)
-        .collect()
+    groups.iter().take(NAMED_MAX).map(text).chain(more).collect()
 }
 
 fn bounds(state: &State, work: &Work) -> Vec<String> {

@@ -43,11 +43,16 @@ pub(super) struct Wanted {
     pub(super) is_dropped: bool,
 }
 
+/// A group, and the slot that it needs if any will not do.
+pub(super) type Misfit = (Group, Option<u8>);
+
 #[derive(Debug, Default)]
 pub(super) struct Work {
     pub(super) tests: Vec<Wanted>,
-    /// The groups for which no slot is free, each with the slot that it needs.
-    pub(super) unplaced: Vec<(Group, Option<u8>)>,
+    /// The groups that get no test, because no slot is free.
+    pub(super) unplaced: Vec<Misfit>,
+    /// The groups whose tests keep their old time, because their slot is free on none of the new days.
+    pub(super) unmoved: Vec<Misfit>,
     /// Those who have left a test that is not closed. They come back if they turn out to have begun it.
     pub(super) departed: Vec<(SittingId, CandidateId)>,
 }
@@ -229,8 +234,11 @@ impl<'a> Comparison<'a> {
 
     /// Gives the tests of a moved round their new times, in their old order. Returns all slots that are then taken.
     fn move_tests(&mut self) -> Placement<'a> {
-        let (state, programme, mut placement) =
-            (self.state, self.key.0, Placement::new(self.round, self.now));
+        let (state, programme, mut placement) = (
+            self.state,
+            self.key.0,
+            Placement::new(self.round, self.state.zone(), self.now),
+        );
         let mut moved = BTreeMap::<_, Vec<&mut Wanted>>::new();
         for (test, terms) in self.work.tests.iter_mut().zip(&self.terms) {
             let stays = |id: &CandidateId| {
@@ -252,7 +260,7 @@ impl<'a> Comparison<'a> {
                 (test.is_moved, test.opens) = found.map_or((false, test.opens), |(_, opens)| (true, opens));
             }
             self.work
-                .unplaced
+                .unmoved
                 .extend(found.is_none().then_some((group, Some(slot))));
         }
         placement

@@ -76,14 +76,13 @@ impl Rules for RoundCommand {
             Self::Plan(programme, id, round) => state.check_round(*programme, *id, round),
             Self::Move(programme, id, all) => state.check_round_move(*programme, *id, all),
             Self::Cancel(programme, id) => state.uncancelled_round(*programme, *id).map(drop),
-            // Its checks need its author, so `apply` makes them.
-            Self::MakeTest(_) => Ok(()),
             Self::Enrol(exam, people) => state.check_enrolment(*exam, people),
             Self::TakeOut(exam, people) => state.check_leaving(*exam, people, at),
             Self::Retime(exam, ..) if state.has_opened(*exam, at) => Err(Rejection::NotPossible(
                 "the test has opened, and cannot be moved".into(),
             )),
-            Self::Retime(..) => Ok(()),
+            // The checks of a new test need its author, so `apply` makes them.
+            Self::MakeTest(_) | Self::Retime(..) => Ok(()),
             Self::Report(programme, id, Progress { problems, .. }) => {
                 state.known_round(*programme, *id)?;
                 count_within("problems of a round", problems.len(), PROBLEMS_MAX)?;
@@ -121,7 +120,7 @@ impl Rules for RoundCommand {
                 }
             }
             Self::Retime(exam, timing, opens) => {
-                state.retime_test((*exam, *timing, *opens), (by, at), changes)?
+                state.retime_test((*exam, *timing, *opens), (by, at), changes)?;
             }
             Self::Report(programme, id, progress) => {
                 let all = &mut state.subjects.rounds.progress;

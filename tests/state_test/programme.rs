@@ -96,7 +96,7 @@ impl<'a> Programme<'a> {
         }
         parts.dedup();
         let mut manager = Person::new(cluster, MANAGER);
-        manager.activate(&parts.join("-")).await?;
+        manager.activate(&parts.join(" ")).await?;
         Ok(Self {
             cluster,
             portal,

@@ -162,7 +162,9 @@ impl History {
         self.now = opens;
         self.sit(number, &tests);
         (self.now, self.applying) = (opens.plus_ms(3 * HOUR_MS), Duration::ZERO);
-        tests.iter().for_each(|test| self.end(test));
+        for test in &tests {
+            self.end(test);
+        }
         let ending = self.applying;
 
         self.now = opens.plus_ms(729 * HOUR_MS);

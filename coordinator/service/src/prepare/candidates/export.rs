@@ -8,7 +8,8 @@ use ops_api::prepare::candidate_data::{AuditMention, CandidateData, ExportCandid
 use protocol::{audit::AuditEntry, ids::CandidateId};
 use state::Rejection;
 
-use crate::{Caller, ErrorKind, Handler, Service, ServiceError, access::audit, caller::Scope};
+use super::{person, reader::Reader};
+use crate::{Caller, ErrorKind, Handler, Service, ServiceError, access::audit};
 
 const ALWAYS_LEFT_OUT: [&str; 4] = [
     "The access code is kept only as a hash.",
@@ -29,8 +30,9 @@ impl Handler for ExportCandidate {
         let (id, now) = (self.candidate, service.now());
         let record = service
             .centre
-            .read(|state| super::record(state, id, &Scope::WHOLE_STATE, None, now));
+            .read(|state| super::record(state, id, &Reader::new(&caller), now));
         let mut record = record.ok_or(Rejection::UnknownCandidate(id))?;
+        record.person = service.centre.read(|state| person::on_list(&service, state, id));
         let mut entries = audit::about_candidate(&service, id).await?;
         let mut export = CandidateExport {
             service,

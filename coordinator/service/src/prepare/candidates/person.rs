@@ -91,13 +91,9 @@ fn details(service: &Service, state: &State, caller: &Caller, id: CandidateId) -
             && caller.examiner().is_none_or(|own| state.issues_slip(own, id)),
         slip_of,
         changeable: vec![Name, ExtraTime],
-        ..Person::default()
+        ..on_list(service, state, id).unwrap_or_default()
     };
     if let Some((programme, member)) = reader.member(state, id) {
-        person.programme = state.programme(programme).map(|one| one.title.clone());
-        person.columns.clone_from(&member.row.columns);
-        person.extra_time = member.extra_time.to_string();
-        person.certificate = certificates::of_person(service, state, programme, id);
         if member.is_removed {
             person.changeable.clear();
         } else if caller.trainer().is_some() {
@@ -112,6 +108,19 @@ fn details(service: &Service, state: &State, caller: &Caller, id: CandidateId) -
     }
     person.changeable.retain(|_| may_change);
     person
+}
+
+/// Returns what a programme stores about a person apart from their tests. It checks no permission.
+pub(super) fn on_list(service: &Service, state: &State, id: CandidateId) -> Option<Person> {
+    let programme = state.programme_of_number(id)?;
+    let member = state.member(programme, id)?;
+    Some(Person {
+        programme: Some(state.programme(programme)?.title.clone()),
+        columns: member.row.columns.clone(),
+        extra_time: member.extra_time.to_string(),
+        certificate: certificates::of_person(service, state, programme, id),
+        ..Person::default()
+    })
 }
 
 fn offer_groups(state: &State, programme: ExaminerId, person: &mut Person) {

@@ -11,7 +11,7 @@ use state::{Rejection, State, exam::Exam, programme_lists::ExtraTime};
 
 use super::{check, extra_time, named_exam};
 use crate::{
-    Caller, Handler, Remedy, Service, ServiceError, lookup,
+    Caller, Remedy, Service, ServiceError, lookup,
     prepare::{candidates::reader::Reader, exams::registrations},
 };
 
@@ -62,7 +62,7 @@ pub(super) async fn correct(
     }
     for (exam, old, new) in closed {
         if !asked.dry_run {
-            Box::pin(exception(&exam, id, &new).run(service.clone(), caller.clone())).await?;
+            service.call(caller.clone(), exception(&exam, id, &new)).await?;
         }
         let field = "name".into();
         corrected

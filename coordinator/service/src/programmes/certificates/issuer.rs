@@ -47,7 +47,7 @@ struct News {
 
 pub(super) struct Pass {
     pub(super) findings: BTreeMap<CandidateId, Finding>,
-    /// Whether a test awaited a ruling. If that changes no marks, no revision will call for another look.
+    /// Whether a test awaited a ruling, or the time of a publication. Either can pass without a new revision.
     must_repeat: bool,
 }
 
@@ -220,10 +220,11 @@ fn best_attempts<'a>(
     tests: impl Iterator<Item = &'a (RoundId, ExamId)>,
     must_repeat: &mut bool,
 ) -> Result<BTreeMap<CandidateId, Attempt>, ServiceError> {
-    let mut best = BTreeMap::new();
+    let (mut best, now) = (BTreeMap::new(), service.now());
     for &(round, exam) in tests {
         let is_changing = service.centre.read(|state| state.awaits_rulings(exam));
-        *must_repeat |= is_changing;
+        let is_due_later = |state: &State| state.timings(exam).any(|(_, one)| one.live_at > now);
+        *must_repeat |= is_changing || service.centre.read(is_due_later);
         for (id, one) in standings::best_in(service, vec![(round, exam)], Source::Shown)? {
             let new = match one.standing {
                 Standing::Marks(_) if is_changing && condition.percent.is_some() => Attempt::InDoubt,

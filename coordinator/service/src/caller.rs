@@ -183,8 +183,6 @@ impl Caller {
 }
 
 impl Scope {
-    pub(crate) const WHOLE_STATE: Self = Self(None);
-
     pub(crate) fn sees(&self, district: DistrictId) -> bool {
         self.0.as_ref().is_none_or(|own| own.contains(&district))
     }

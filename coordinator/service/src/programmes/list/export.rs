@@ -45,7 +45,7 @@ impl Names {
     pub(super) fn cells<'a>(&self, one: &'a Member, new_trainer: &str) -> Vec<(&'a str, String)> {
         let trainer = one.group.trainer.and_then(|id| self.trainers.get(&id));
         let own = [
-            &one.row.id,
+            one.row.id.as_str(),
             &one.name,
             self.district(one.group.district),
             trainer.map_or(new_trainer, String::as_str),

@@ -6,6 +6,7 @@ use std::{
     sync::{Arc, PoisonError},
 };
 
+use daemon::Clock as _;
 use protocol::{exam::ExamId, ids::PaperRef};
 use state::{State, examiners::ExaminerId};
 

@@ -84,7 +84,7 @@ impl Selection {
         }
         let named = |name: &str| {
             let mut all = state.trainers(programme);
-            all.find(|id| fold(&state.examiner_name(*id)) == fold(name))
+            all.find(|id| fold(state.examiner_name(*id)) == fold(name))
                 .ok_or_else(|| {
                     ServiceError::not_found(format!(
                         "the programme's list has no trainer {}; give the name of the trainer's account",

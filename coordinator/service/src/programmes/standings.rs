@@ -35,33 +35,6 @@ impl Standing {
     }
 }
 
-/// Returns everybody in one round or one repeat. Somebody who was moved between its tests counts by the one that they sat.
-pub(crate) fn in_round(
-    service: &Service,
-    programme: ExaminerId,
-    round: RoundId,
-    source: Source,
-) -> Result<BTreeMap<CandidateId, InRound>, ServiceError> {
-    let tests = service.centre.read(|state| {
-        let all = state.tests_of_round(programme, round);
-        all.map(|exam| (round, exam)).collect()
-    });
-    best_in(service, tests, source)
-}
-
-/// Returns each person's best standing in round `number` and its repeats.
-pub(crate) fn with_repeats(
-    service: &Service,
-    programme: ExaminerId,
-    number: u16,
-    source: Source,
-) -> Result<BTreeMap<CandidateId, InRound>, ServiceError> {
-    let tests = service
-        .centre
-        .read(|state| tests_with_repeats(state, programme, number));
-    best_in(service, tests, source)
-}
-
 /// Returns the tests of round `number`, and then those of its repeats.
 pub(crate) fn tests_with_repeats(
     state: &State,
@@ -73,8 +46,8 @@ pub(crate) fn tests_with_repeats(
         .collect()
 }
 
-/// Returns each person's best standing in these tests. Of two equal ones it keeps the first. Nobody awaits the marks of
-/// a cancelled round that they have not begun.
+/// Returns each person's best standing in these tests. Somebody who was moved between them counts by the one that
+/// they sat. Of two equal ones it keeps the first. Nobody awaits the marks of a cancelled round that they have not begun.
 pub(crate) fn best_in(
     service: &Service,
     tests: Vec<(RoundId, ExamId)>,

@@ -19,6 +19,9 @@ const COUNTED_MAX: usize = 20;
 /// The same for the tests of rounds. A round is counted whole, or not at all.
 const COUNTED_IN_ROUNDS_MAX: usize = 2_000;
 
+/// How many candidates gain marks, and how many lose some.
+type GainAndLose = (u64, u64);
+
 /// Returns the number and the title of a test's round.
 pub(super) fn round_of(state: &State, exam: ExamId) -> Option<(RoundId, String)> {
     let id = state.round_test(exam)?.round;
@@ -94,7 +97,7 @@ impl Draft {
         service: &Service,
         tests: &[ExamId],
         room: &mut usize,
-    ) -> Result<BTreeMap<TestEffect, (u32, Option<(u64, u64)>)>, ServiceError> {
+    ) -> Result<BTreeMap<TestEffect, (u32, Option<GainAndLose>)>, ServiceError> {
         let (mut known, mut by_effect) = (BTreeMap::new(), BTreeMap::<_, Vec<_>>::new());
         for &exam in tests {
             // The effect is the same wherever the same papers have been opened.
@@ -120,7 +123,7 @@ impl Draft {
         Ok(all)
     }
 
-    fn gain_and_lose(&self, service: &Service, tests: &[ExamId]) -> Result<(u64, u64), ServiceError> {
+    fn gain_and_lose(&self, service: &Service, tests: &[ExamId]) -> Result<GainAndLose, ServiceError> {
         let each = blocking::map_in_parallel(tests, |exam| {
             let changed = self.effect_in(service, *exam)?.1;
             let each = changed.iter().map(|keys| key_effects(service, *exam, keys));

@@ -18,7 +18,7 @@ const REUSED_FOR_MS: u64 = 60_000;
 const READ_AT_ONCE: usize = 1_000;
 
 /// Each paper with its test, in ascending order.
-type Papers = Arc<[(PaperRef, ExamId)]>;
+pub(super) type Papers = Arc<[(PaperRef, ExamId)]>;
 
 /// Returns the present list. A hidden test was only a trial, so it is left out.
 pub(super) fn of_owner(service: &Service, owner: ExaminerId) -> Papers {

@@ -10,10 +10,7 @@ use std::{
 };
 
 use papers::answer_key::ItemStatus;
-use protocol::{
-    exam::ExamId,
-    ids::{ItemNo, KeyVersion, PaperRef},
-};
+use protocol::ids::{ItemNo, KeyVersion, PaperRef};
 use state::examiners::ExaminerId;
 
 use super::{
@@ -38,7 +35,7 @@ pub(crate) struct Index {
     pub(super) rulings: Memo<u32, [Arc<RuledQuestion>]>,
     pub(super) keys: Memo<(PaperRef, KeyVersion), [KeyedPrints]>,
     /// The papers by which each programme's closed tests are compared, with the monotonic time of their listing.
-    pub(super) compared: Mutex<BTreeMap<ExaminerId, (u64, Arc<[(PaperRef, ExamId)]>)>>,
+    pub(super) compared: Mutex<BTreeMap<ExaminerId, (u64, super::compared::Papers)>>,
 }
 
 /// The fingerprints of one question of a paper, and of its right answers.

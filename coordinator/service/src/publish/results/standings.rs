@@ -121,7 +121,7 @@ fn shown(service: &Service, exam: ExamId) -> Result<Option<BTreeMap<CandidateId,
     let marks = service.centre.read(|state| state.marks_only(exam).cloned());
     if let Some(marks) = marks.filter(|marks| live.is_none_or(|(_, at)| at < marks.at)) {
         let each = marks_only::unpack(&marks)?.into_iter().map(|own| {
-            let standing = Some(Standing::new(own.status, own.marks)).filter(|_| !own.is_being_checked);
+            let standing = (!own.is_being_checked).then_some(Standing::new(own.status, own.marks));
             (own.candidate, standing.unwrap_or(Standing::Awaited))
         });
         return Ok(Some(each.collect()));

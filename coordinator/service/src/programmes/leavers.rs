@@ -19,7 +19,7 @@ impl Handler for SettleSlips {
         let Some(until) = leavers.iter().map(|(_, left)| left.at).max() else {
             return Ok(0);
         };
-        let (mut renewed, mut next) = (0, Some(CandidateId(0)).filter(|_| self.renew));
+        let (mut renewed, mut next) = (0, self.renew.then_some(CandidateId(0)));
         while let Some(first) = next {
             let mut by_test = BTreeMap::<ExamId, Vec<CandidateId>>::new();
             next = service.centre.read(|state| {

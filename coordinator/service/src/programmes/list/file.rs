@@ -225,20 +225,10 @@ impl<'a> Reader<'a> {
                 problem,
             });
         };
-        // A workbook may have a sheet for each district.
-        let titled = sheet
-            .name
-            .as_deref()
-            .filter(|name| self.known.district(name).is_some());
-        let usual = titled.filter(|_| headers.district.is_empty()).unwrap_or_default();
-        if headers.district.is_empty() && usual.is_empty() && self.own.len() != 1 {
-            let problem = format!(
-                "the column is missing; add it, with one of {}",
-                first_few(self.own.values(), 10)
-            );
-            note(headers.line, ("District", problem));
-            return errors;
-        }
+        let usual = self
+            .sheet_district(sheet)
+            .map_err(|why| note(headers.line, ("District", why)));
+        let Ok(usual) = usual else { return errors };
         let place_of = |header: &String| headers.others.iter().position(|own| kept(own) == *header);
         let further: Vec<_> = self
             .further
@@ -246,7 +236,7 @@ impl<'a> Reader<'a> {
             .map(|header| (header.clone(), place_of(header)))
             .collect();
         for row in &sheet.rows {
-            let district = self.district(if usual.is_empty() { &row.district } else { usual });
+            let district = self.district(usual.unwrap_or(&row.district));
             let id = ids
                 .check(sheet, row)
                 .map_err(|why| note(row.line, (&headers.id, why)));
@@ -289,6 +279,25 @@ impl<'a> Reader<'a> {
             }
         }
         errors
+    }
+
+    /// Returns the name of a sheet that is named after a district, and has no column of districts. Fails if nothing says
+    /// where its people are.
+    fn sheet_district<'s>(&self, sheet: &'s MemberSheet) -> Result<Option<&'s str>, String> {
+        if !sheet.headers.district.is_empty() {
+            return Ok(None);
+        }
+        let title = sheet
+            .name
+            .as_deref()
+            .filter(|name| self.known.district(name).is_some());
+        if title.is_none() && self.own.len() != 1 {
+            return Err(format!(
+                "the column is missing; add it, with one of {}",
+                first_few(self.own.values(), 10)
+            ));
+        }
+        Ok(title)
     }
 
     fn district(&mut self, name: &str) -> Result<DistrictId, String> {

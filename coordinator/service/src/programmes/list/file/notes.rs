@@ -68,6 +68,12 @@ pub(super) fn about(
         .map(|(what, list)| format!("{what}: {}.", first_few(list, NAMED_MAX)))
         .collect();
 
+    all.extend(about_people(file, held));
+    all
+}
+
+fn about_people(file: &ListFile, held: &[Member]) -> Vec<String> {
+    let mut all = Vec::new();
     let alone = file
         .people
         .iter()
@@ -75,7 +81,7 @@ pub(super) fn about(
     match alone.count() {
         0 => {}
         count if count == file.people.len() => {
-            all.push("Nobody has a trainer. To name them, add a column “Trainer”.".into())
+            all.push("Nobody has a trainer. To name them, add a column “Trainer”.".into());
         }
         count => all.push(format!(
             "{} no trainer.",

@@ -39,7 +39,7 @@ pub(super) fn describe(
             Some(Standing::Marks(marks)) => (test.status, test.marks) = (ExamStatus::HandedIn, Some(marks)),
             Some(Standing::HeldBack) => test.is_held_back = true,
             Some(Standing::Absent) if test.status != ExamStatus::Cancelled => {
-                test.status = ExamStatus::Absent
+                test.status = ExamStatus::Absent;
             }
             Some(Standing::Absent | Standing::Awaited) => {}
         }

@@ -138,12 +138,8 @@ async fn a_change_goes_to_the_list_and_from_there_to_the_round() {
     ] {
         refused(change(&board, MEERA, asha, body).await, words);
     }
-    let removal = board.post(
-        "asha",
-        &format!("candidates/{asha}/remove"),
-        json!({ "reason": "Left" }),
-    );
-    refused(removal.await, "import the list again");
+    let (path, reason) = (format!("candidates/{asha}/remove"), json!({ "reason": "Left" }));
+    refused(board.post("asha", &path, reason).await, "import the list again");
 
     change(&board, MEERA, asha, json!({ "listed": { "trainer": "Uma" } }))
         .await

@@ -103,7 +103,7 @@ impl Position {
         match (&parts[..], cx.programme()) {
             (["programmes", programme, rest @ ..], _) => position.add_programme(cx, programme, rest).await,
             (["banks" | "candidates", ..], Some(programme)) => {
-                position.add_programme(cx, programme, &parts).await
+                position.add_programme(cx, programme, &parts).await;
             }
             _ => {}
         }

@@ -48,9 +48,8 @@ struct Blank {
 #[derive(Template)]
 #[template(path = "programmes/rounds/checked.html")]
 struct Checked {
-    /// `None` while the file has errors.
-    plan: Option<RoundPlan>,
-    is_at_once: bool,
+    /// The preview, and whether the round starts at once. `None` while the file has errors.
+    plan: Option<(RoundPlan, bool)>,
     paper: Findings,
     /// The table for drawing questions. It is not offered for the questions of an earlier round.
     units: Option<Units>,
@@ -137,7 +136,7 @@ pub(crate) async fn plan(cx: Context) -> PageResult {
         Questions::File(upload) => Some(upload.as_ref().clone().request(form)?.into()),
         Questions::Sealed(_) => None,
     };
-    if checked.is_at_once {
+    if form.has("at_once") {
         let tomorrows = call(&cx, &body, file.as_ref(), Step::Preview).await?;
         super::open_at_once(&mut body, tomorrows);
     }
@@ -159,7 +158,7 @@ pub(crate) async fn plan(cx: Context) -> PageResult {
             .map_or(&checked.paper.units, |one| &one.found.available.units);
         checked.units = Some(Units::read(form, available.clone(), plan.slots.len() as u16)?);
     }
-    checked.plan = Some(plan);
+    checked.plan = Some((plan, form.has("at_once")));
     Reply::fragment(&checked)
 }
 
@@ -178,7 +177,6 @@ async fn check_questions(cx: &Context, questions: &Questions) -> Result<Checked,
     };
     Ok(Checked {
         plan: None,
-        is_at_once: form.has("at_once"),
         paper,
         units: None,
         has_bank: matches!(sealed, Some(ClassQuestions::Papers(_))),

@@ -138,11 +138,12 @@ fn title(round: &RoundRow) -> Text {
 
 /// Whether a round's numbers may change while somebody looks at them.
 fn is_live(round: &RoundRow) -> bool {
-    round.planning.is_some() || !round.needs.is_empty() || !has_ended(round.stage)
+    let has_ended = matches!(round.stage, RoundStage::Done | RoundStage::Cancelled);
+    round.planning.is_some() || !round.needs.is_empty() || !has_ended
 }
 
-fn has_ended(stage: impl std::borrow::Borrow<RoundStage>) -> bool {
-    matches!(stage.borrow(), RoundStage::Done | RoundStage::Cancelled)
+fn has_marks(round: &RoundRow) -> bool {
+    round.tests_shown > 0 || round.stage == RoundStage::Closed
 }
 
 /// Whether somebody can still begin or answer.
@@ -165,7 +166,7 @@ fn stage(stage: RoundStage) -> (&'static str, Text) {
 fn round_state(round: &RoundRow) -> (&'static str, Text) {
     match round.planning {
         Some([_, 0]) if round.tests == 0 => ("open", t("progress.is_to_be_made")),
-        Some([done, total @ 1..]) if round.stage == RoundStage::Planned => (
+        Some([done, total @ (1..)]) if round.stage == RoundStage::Planned => (
             "open",
             t("progress.is_being_made")
                 .with("done", done.grouped())

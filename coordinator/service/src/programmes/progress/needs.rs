@@ -129,7 +129,7 @@ fn text(state: &State, kind: NeedKind, problems: &[String], own: &[&TestProgress
         NeedKind::Waiting => format!("{tests} will not go on without a manager."),
         NeedKind::Keys => format!("A question of {tests} has different keys, so no marks are shown."),
         NeedKind::HeldMarks => {
-            let people = own.iter().map(|one| one.held as usize).sum();
+            let people: u64 = own.iter().map(|one| one.held).sum();
             format!(
                 "The marks of {} are held back, in {tests}.",
                 counted(people, "person", "people")

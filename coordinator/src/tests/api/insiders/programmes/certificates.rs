@@ -83,6 +83,15 @@ async fn slip(board: &Board, test: &str, id: &str) -> Slip {
     )
 }
 
+async fn status_is(site: &Site, slip: &Slip, status: &str) {
+    site.until(slip, |all| all[0]["completion"]["status"] == status)
+        .await;
+}
+
+async fn print(site: &Site, slip: &Slip) -> Value {
+    serde_json::from_str(&site.get("me/completion", Some(slip)).await).unwrap()
+}
+
 async fn set_rule(board: &Board, rule: Value) {
     board.post("asha", RULE, rule).await.unwrap();
     board.approve().await;
@@ -114,15 +123,8 @@ async fn a_ruling_adds_a_certificate_and_another_goes_only_when_a_manager_confir
     let (test, paper) = hold_rounds(&stage).await;
     until(board, [Some(Valid), None, None]).await;
     let anils = slip(board, &test, "T1").await;
-    let status_is = async |slip: &Slip, status: &str| {
-        site.until(slip, |all| all[0]["completion"]["status"] == status)
-            .await
-    };
-    status_is(&anils, "completed").await;
-    let print = async |slip: &Slip| {
-        serde_json::from_str::<Value>(&site.get("me/completion", Some(slip)).await).unwrap()
-    };
-    let printed = print(&anils).await;
+    status_is(&site, &anils, "completed").await;
+    let printed = print(&site, &anils).await;
     assert_eq!(
         [&printed["check"]["name"], &printed["check"]["programme"]],
         ["Anil Apte", "Training fln"]
@@ -133,8 +135,8 @@ async fn a_ruling_adds_a_certificate_and_another_goes_only_when_a_manager_confir
     let key = format!("papers/{paper}/key");
     board.send(MEERA, &key, "item,key\n1,B\n").await.unwrap();
     until(board, [Some(Unearned), Some(Valid), None]).await;
-    status_is(&slip(board, &test, "T2").await, "completed").await;
-    assert_eq!(print(&anils).await["number"], printed["number"]);
+    status_is(&site, &slip(board, &test, "T2").await, "completed").await;
+    assert_eq!(print(&site, &anils).await["number"], printed["number"]);
     stage
         .page((MEERA, PAGE), "certificates", "1 person no longer meets")
         .await;
@@ -147,7 +149,7 @@ async fn a_ruling_adds_a_certificate_and_another_goes_only_when_a_manager_confir
         counts,
         json!({ "people": 3, "valid": 1, "unearned": 0, "withdrawn": 1 })
     );
-    status_is(&anils, "withdrawn").await;
+    status_is(&site, &anils, "withdrawn").await;
     let file = board.text(&format!("{PAGE}/file")).await;
     let row = format!(
         "T1,Anil Apte,mumbai,{},{}",
@@ -167,8 +169,8 @@ async fn a_ruling_adds_a_certificate_and_another_goes_only_when_a_manager_confir
         .await;
     let renewed = (anils.0, renewal.unwrap().as_str().unwrap().replace('-', ""));
     until(board, [Some(Valid), Some(Unearned), None]).await;
-    status_is(&renewed, "completed").await;
-    let again = print(&renewed).await;
+    status_is(&site, &renewed, "completed").await;
+    let again = print(&site, &renewed).await;
     assert_eq!(
         [&again["number"], &again["check_code"]],
         [&printed["number"], &printed["check_code"]]

@@ -26,9 +26,9 @@ pub(crate) fn map_in_parallel<T: Sync, R: Send>(
 ) -> impl Iterator<Item = R> {
     const THREADS_MAX: usize = 4;
     const ITEMS_PER_THREAD: usize = 16;
-    let threads = thread::available_parallelism()
-        .map_or(1, usize::from)
-        .min(THREADS_MAX);
+    // Counting the cores reads files.
+    let cores = (items.len() > ITEMS_PER_THREAD).then(thread::available_parallelism);
+    let threads = cores.and_then(Result::ok).map_or(1, usize::from).min(THREADS_MAX);
     items.chunks(threads * ITEMS_PER_THREAD).flat_map(move |some| {
         let map = |share: &[T]| share.iter().map(&work).collect::<Vec<_>>();
         let mut shares = some.chunks(ITEMS_PER_THREAD);

@@ -303,8 +303,13 @@ async fn a_correction_from_a_rounds_questions_reaches_all_rounds() {
         gains[0] == "Chitra Chavan 100>100 of 1" && gains[1].ends_with(">100 of 1"),
         "{gains:?}"
     );
+    settle_a_mended_file(&stage).await;
+    stage.board.stop().await;
+}
 
-    // A file with another key for question 2 is in doubt once its test is closed.
+/// A file with another key for question 2 is in doubt once its test is closed.
+async fn settle_a_mended_file(stage: &Stage) {
+    let board = &stage.board;
     let mended = PAPER.replace("A,SECRET", "B,SECRET");
     let body = format!("{}\n{mended}", now("Mended"));
     board
@@ -339,5 +344,4 @@ async fn a_correction_from_a_rounds_questions_reaches_all_rounds() {
         .await
         .unwrap();
     assert_eq!(doubts["total"], 0);
-    stage.board.stop().await;
 }

@@ -157,7 +157,7 @@ impl World {
                         found.extend(judge(rounds[1], Seen::Percent(own.percent)));
                     }
                     (None, true) => {
-                        found.extend(judge(rounds[0], Seen::LeftOut).and(judge(rounds[1], Seen::LeftOut)))
+                        found.extend(judge(rounds[0], Seen::LeftOut).and(judge(rounds[1], Seen::LeftOut)));
                     }
                     (Some(own), false) => found.push((
                         Breach::AnothersMarks,
@@ -177,7 +177,7 @@ impl World {
             .bytes(who, Method::GET, route, Vec::new())
             .await
             .unwrap();
-        let (csv, mut found) = (String::from_utf8(csv.to_vec()).unwrap(), Vec::new());
+        let (csv, mut found) = (String::from_utf8(csv).unwrap(), Vec::new());
         for student in STUDENTS {
             let row = csv.lines().find(|line| line.starts_with(&format!("S{student},")));
             let cells: Vec<_> = row.unwrap_or_default().split(',').skip(5).collect();

@@ -337,7 +337,6 @@ impl fmt::Display for Source {
 }
 
 impl fmt::Display for Step {
-    #[expect(clippy::too_many_lines, reason = "one sentence for each step")]
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match *self {
             Self::SaveBank(bank, file, right) => write!(

@@ -145,6 +145,6 @@ fn a_restore_with_a_clock_that_is_behind_gives_out_no_lost_number() {
         assert_eq!(plan_in_pune(&mut world), Outcome::Sitting(SittingId(first)));
         let reserve = SubjectCommand::Exam(crate::exam::ExamCommand::ReserveNumbers(1));
         let reserved = world.apply(Command::Subject(reserve));
-        assert_eq!(reserved, Outcome::Numbers(protocol::ids::CandidateId(first - 1)));
+        assert_eq!(reserved, Outcome::Numbers(CandidateId(first - 1)));
     }
 }

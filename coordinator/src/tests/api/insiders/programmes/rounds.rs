@@ -159,6 +159,40 @@ async fn a_round_gives_each_batch_its_slot_and_the_next_needs_only_its_day() {
         ["+2 09:00 ab", "+2 09:00 d", "+2 18:00 c", "+2 18:00 e"]
     );
 
+    Box::pin(a_second_round_is_checked(&board)).await;
+
+    let next = board
+        .confirm_round("rounds", json!({ "days": [day(3)] }))
+        .await
+        .unwrap();
+    assert_eq!(
+        (&next["title"], &next["minutes"]),
+        (&json!("Training fln, post-test"), &json!(30))
+    );
+    assert_eq!(
+        board.layout("2"),
+        ["+3 09:00 ab", "+3 09:00 d", "+3 18:00 c", "+3 18:00 e"]
+    );
+    let [before, after] = ["1", "2"].map(|round| {
+        let paper = |state: &State, id| {
+            let exam = tests(state, round)
+                .into_iter()
+                .find(|exam| state.registered(*exam, person(state, id)).is_some());
+            state.round_test(exam.unwrap()).unwrap().paper
+        };
+        ["a", "d", "c"].map(|id| board.opened(board.read(|state| paper(state, id))).items)
+    });
+    assert_eq!(before, after);
+    assert!(
+        before[0] == before[1] && before[0] != before[2],
+        "each slot has one draw"
+    );
+    assert_eq!(board.read(State::check), [""; 0]);
+    board.stop().await;
+}
+
+/// Round 1 is two days ahead.
+async fn a_second_round_is_checked(board: &Board) {
     let clash = board
         .preview_round("rounds", json!({ "days": [day(2)] }))
         .await
@@ -196,35 +230,6 @@ async fn a_round_gives_each_batch_its_slot_and_the_next_needs_only_its_day() {
     ] {
         refused(board.confirm_round("rounds", body).await, words);
     }
-
-    let next = board
-        .confirm_round("rounds", json!({ "days": [day(3)] }))
-        .await
-        .unwrap();
-    assert_eq!(
-        (&next["title"], &next["minutes"]),
-        (&json!("Training fln, post-test"), &json!(30))
-    );
-    assert_eq!(
-        board.layout("2"),
-        ["+3 09:00 ab", "+3 09:00 d", "+3 18:00 c", "+3 18:00 e"]
-    );
-    let [before, after] = ["1", "2"].map(|round| {
-        let paper = |state: &State, id| {
-            let exam = tests(state, round)
-                .into_iter()
-                .find(|exam| state.registered(*exam, person(state, id)).is_some());
-            state.round_test(exam.unwrap()).unwrap().paper
-        };
-        ["a", "d", "c"].map(|id| board.opened(board.read(|state| paper(state, id))).items)
-    });
-    assert_eq!(before, after);
-    assert!(
-        before[0] == before[1] && before[0] != before[2],
-        "each slot has one draw"
-    );
-    assert_eq!(board.read(State::check), [""; 0]);
-    board.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -88,7 +88,7 @@ impl Choice {
         (programme, id): Key,
     ) -> Result<(RoaringBitmap, Vec<(CandidateId, String)>), ServiceError> {
         let now = service.now();
-        let (missed, held): (Vec<_>, Vec<_>) = service.centre.read(|state| {
+        let tests = service.centre.read(|state| {
             let mut own = state
                 .rounds(programme)
                 .filter(|(other, _)| other.number == id.number);
@@ -97,19 +97,14 @@ impl Choice {
                     "the round's tests are being changed; ask again in a moment",
                 ));
             }
-            let all = standings::tests_with_repeats(state, programme, id.number).into_iter();
-            Ok(all.partition(|(_, exam)| was_missed(state, *exam, now)))
+            Ok(standings::tests_with_repeats(state, programme, id.number))
         })?;
-        let best = standings::best_in(service, held.clone(), Source::Present)?;
+        let best = standings::best_in(service, tests.clone(), Source::Present)?;
         service.centre.read(|state| {
             let round = state.known_round(programme, id)?;
-            let missed: BTreeSet<_> = missed
-                .iter()
-                .flat_map(|(_, exam)| state.candidates_in(*exam, None))
-                .collect();
-            let unclosed = held
-                .iter()
-                .filter(|(_, exam)| state.unclosed_sittings(*exam).next().is_some());
+            let unclosed = tests.iter().filter(|(_, exam)| {
+                state.unclosed_sittings(*exam).next().is_some() && !was_missed(state, *exam, now)
+            });
             let unfinished: BTreeSet<_> = unclosed
                 .flat_map(|(_, exam)| state.candidates_in(*exam, None))
                 .collect();
@@ -118,9 +113,7 @@ impl Choice {
                 // `None` means that it is too early to tell.
                 let is_chosen = match best.get(&person) {
                     _ if member.is_removed || !self.among.is_for(person, &member.group) => Some(false),
-                    None => {
-                        Some(self.absent && (missed.contains(&person) || round.is_for(person, &member.group)))
-                    }
+                    None => Some(self.absent && round.is_for(person, &member.group)),
                     Some(own) => self.takes(
                         own.standing,
                         state

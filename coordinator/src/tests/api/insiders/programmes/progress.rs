@@ -90,11 +90,11 @@ async fn a_round_counts_its_people_and_silence_is_never_absence() {
             vec![submitted()],
         )
         .await;
-    let close = format!("exams/{}/ending", taras["test"].as_str().unwrap());
-    board
-        .post(MEERA, &close, json!({ "without_missing": true }))
-        .await
-        .unwrap();
+    for test in [&taras, &umeshs] {
+        let close = format!("exams/{}/ending", test["test"].as_str().unwrap());
+        let closed = board.post(MEERA, &close, json!({ "without_missing": true }));
+        closed.await.unwrap();
+    }
     assert_eq!(
         counts(&test_of(&board.get(MEERA, ROUND).await.unwrap(), 0, 0)),
         [3, 2, 0, 0, 0, 1]
@@ -112,7 +112,7 @@ async fn a_round_counts_its_people_and_silence_is_never_absence() {
     refused(board.get(MEERA, &format!("{ROUND}?need=luck")).await, "cut-line");
     refused(
         board.get(MEERA, &format!("{ROUND}?district=thane")).await,
-        "no group in a district thane",
+        "no district `thane`",
     );
     refused(
         board.get(MEERA, "programmes/fln/rounds/2").await,
@@ -192,7 +192,6 @@ async fn a_trainer_sees_and_prints_only_her_own_groups() {
         "has no group here",
     );
     refused(board.get("auditor", &slips).await, "403");
-    refused(board.get("clerk", &slips).await, "there is no programme");
     assert_eq!(
         board.get(MEERA, &format!("{slips}?trainer=Vina")).await.unwrap()["total"],
         2

@@ -191,7 +191,7 @@ pub struct RoundDistrict {
     pub name: String,
     /// Where its people are.
     pub counts: RoundCounts,
-    /// The most urgent need of its tests.
+    /// The most urgent need of its tests, other than a trainer's account.
     pub need: Option<NeedKind>,
     /// Its trainers, by name. It is empty for a district that was not asked for.
     pub trainers: Vec<RoundTrainer>,

@@ -157,6 +157,7 @@ async fn survey(
         tests
     })
     .await?;
+    needs::report_cut_lines_once(&mut tests);
     needs::explain_unshown(service, &mut tests).await;
     Ok(tests)
 }
@@ -232,10 +233,11 @@ fn district(tests: &[TestProgress], is_listed: impl Fn(&GroupRow) -> bool) -> Ro
         counts: own.iter().map(|one| one.counts).sum(),
         tests: own.to_vec(),
     };
+    let needs = rows().flat_map(|one| one.needs.iter().copied());
     RoundDistrict {
         name: tests[0].row.district.clone(),
         counts: rows().map(|one| one.counts).sum(),
-        need: rows().flat_map(|one| &one.needs).min().copied(),
+        need: needs.filter(|kind| *kind != NeedKind::NotActivated).min(),
         trainers: trainers.map(trainer).collect(),
     }
 }

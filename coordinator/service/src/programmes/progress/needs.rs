@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use daemon::Clock as _;
 use ops_api::programmes::progress::{Need, NeedKind, RoundStage};
 use papers::plural::counted;
-use protocol::exam::ExamId;
+use protocol::{exam::ExamId, wording::first_few};
 use state::State;
 
 use super::test_progress::{OVERDUE_AFTER_MS, TestProgress};
@@ -17,6 +17,17 @@ use crate::{
 
 /// How long a search for disagreeing keys is reused, and how long after a closing the first is made.
 const KEYS_SEARCHED_EVERY_MS: u64 = 60_000;
+
+/// Spares a district whose line is cut the further need that its later tests are not connected.
+pub(super) fn report_cut_lines_once(tests: &mut [TestProgress]) {
+    for own in tests.chunk_by_mut(|one, other| one.row.district == other.row.district) {
+        if own.iter().any(|one| one.row.needs.contains(&NeedKind::CutLine)) {
+            for one in own {
+                one.row.needs.retain(|kind| *kind != NeedKind::NotConnected);
+            }
+        }
+    }
+}
 
 /// Notes why closed tests show no marks. The tests of a slot have the same questions, so one of them stands for all.
 pub(super) async fn explain_unshown(service: &Service, tests: &mut [TestProgress]) {
@@ -140,7 +151,7 @@ fn text(state: &State, kind: NeedKind, problems: &[String], own: &[&TestProgress
         NeedKind::NotActivated => {
             let trainers = names(|one| &one.row.trainer);
             let count = counted(trainers.len(), "trainer has", "trainers have");
-            format!("{count} not activated their account: {}.", some_of(trainers))
+            format!("{count} not activated their account: {}.", first_few(trainers, 3))
         }
     }
 }

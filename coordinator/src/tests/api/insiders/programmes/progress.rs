@@ -234,15 +234,12 @@ async fn a_large_round_is_one_row_in_lists_and_opens_by_district() {
     stage.import(&list).await;
     let (board, link) = (&stage.board, stage.connect(0));
     stage.plan(PAPER).await;
-    let round = stage.until(|round| round["needs"][1]["kind"] == "cut-line").await;
+    let round = stage.until(|round| round["needs"][0]["kind"] == "cut-line").await;
     assert_eq!(
         json!([round["tests"], counts(&round)[0]]),
         json!([3 * trainers, people])
     );
-    assert_eq!(
-        column(&round["needs"], "kind"),
-        ["not-connected", "cut-line", "not-activated"]
-    );
+    assert_eq!(column(&round["needs"], "kind"), ["cut-line", "not-activated"]);
     assert_eq!(round["districts"][0]["trainers"], json!([]));
     let pune = format!("{ROUND}?district=Pune");
     let opened = board.get(MEERA, &pune).await.unwrap();

@@ -165,7 +165,8 @@ fn a_sitting_loads_its_own_candidates_and_not_those_of_other_years() {
     );
     assert_eq!(state.reconcile(id).unwrap().districts[0].registered, 500);
     assert_eq!(state.due_gate(id, PUNE), world.state.due_gate(id, PUNE));
-    assert!(state.loaded_rows() <= 3 * 256, "{}", state.loaded_rows());
+    // The further row is the paper.
+    assert!(state.loaded_rows() <= 3 * 256 + 1, "{}", state.loaded_rows());
 }
 
 #[test]

@@ -15,7 +15,10 @@ use state::{
 };
 
 use self::{difference::Difference, file::ListFile};
-use crate::{Caller, Handler, Service, ServiceError, blocking, lookup};
+use crate::{Caller, ErrorKind, Handler, Service, ServiceError, blocking, lookup};
+
+/// How often a request waits for a commit whose outcome is unknown. Each wait takes five to ten seconds.
+const WAITS_MAX: usize = 4;
 
 /// A difference, ready to be proposed.
 struct Plan {
@@ -27,12 +30,15 @@ struct Plan {
 impl Handler for ImportList {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let programme = lookup::programme(&service, &self.programme)?;
-        let (worker, bytes) = (service.clone(), self.body.0);
+        let plan = || {
+            let (worker, bytes) = (service.clone(), self.body.0.clone());
+            blocking::run(move || Plan::new(&worker, programme, &bytes))
+        };
         let Plan {
             mut reply,
             import,
             chunks,
-        } = blocking::run(move || Plan::new(&worker, programme, &bytes)).await??;
+        } = plan().await??;
         // This also answers a request that is repeated after its reply was lost.
         reply.is_imported = chunks.is_empty();
         if reply.is_imported || !self.confirmed {
@@ -49,13 +55,27 @@ impl Handler for ImportList {
                 .await?;
             first += count;
         }
-        service
+        let is_revised =
+            |state: &State| (state.list_head(programme).revision > import.revision).then_some(());
+        match service
             .propose(&caller, command(ListCommand::Commit(import)))
-            .await?;
-        let is_applied = |state: &State| state.list_head(programme).revision > import.revision;
-        service
-            .wait_until_applied(|state| is_applied(state).then_some(()))
-            .await?;
+            .await
+        {
+            Ok(_) => service.wait_until_applied(is_revised).await?,
+            // A busy machine may apply a long list too late for the proposal, and a leader may be lost. The list then
+            // shows the outcome.
+            Err(error) if error.kind == ErrorKind::OutcomeUnknown => {
+                for _ in 0..WAITS_MAX {
+                    if service.wait_until_applied(is_revised).await.is_ok() {
+                        break;
+                    }
+                }
+                if !plan().await??.chunks.is_empty() {
+                    return Err(error);
+                }
+            }
+            Err(error) => return Err(error),
+        }
         reply.is_imported = true;
         Ok(reply)
     }

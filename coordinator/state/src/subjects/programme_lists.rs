@@ -88,8 +88,8 @@ tables! {
         numbers: Table<CandidateId, (u32, ExaminerId)> = Table::new(178_u8),
         /// The import that each programme is staging.
         drafts: Table<Number, staging::Draft> = Table::new(193_u8),
-        /// The rows of those imports, keyed by the programme and their index.
-        staged: PagedTable<(Number, Offset), StagedMember> = PagedTable::new(194_u8),
+        /// The rows of those imports, in pieces that are keyed by the programme and their first index.
+        staged: PagedTable<(Number, Offset), Vec<StagedMember>> = PagedTable::new(194_u8),
     }
 }
 

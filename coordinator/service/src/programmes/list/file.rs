@@ -2,6 +2,7 @@
 
 mod ids;
 mod notes;
+mod refusal;
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -15,7 +16,6 @@ use lists::{
     class_file::{self, is_extra_time},
 };
 use ops_api::{InputError, input_errors};
-use papers::plural::counted;
 use protocol::{ids::DistrictId, wording::first_few};
 use state::{
     bounds::NAME_BYTES_MAX,
@@ -25,16 +25,13 @@ use state::{
     programmes::TRAINERS_MAX,
 };
 
-use self::ids::Ids;
+use self::{ids::Ids, refusal::refusal};
 use crate::{
     Service, ServiceError,
     machines::districts,
     prepare::{exams::listed_people::cell, namesakes::day_of},
     query,
 };
-
-/// How many errors a refusal lists.
-const ERRORS_MAX: usize = 200;
 
 /// A file without errors.
 #[derive(Default)]
@@ -122,44 +119,6 @@ impl ListFile {
         reader.file.notes.splice(..0, notes);
         Ok(reader.file)
     }
-}
-
-/// Lists the first errors, and counts all. Rows with the same fault, such as one unknown district, share an entry.
-fn refusal(errors: Vec<InputError>, unlisted: usize) -> ServiceError {
-    let total = errors.len() + unlisted;
-    let (mut entries, mut places) = (Vec::<(InputError, Vec<u64>)>::new(), HashMap::new());
-    for error in errors {
-        let place = *places
-            .entry((error.column.clone(), error.problem.clone()))
-            .or_insert(entries.len());
-        match entries.get_mut(place) {
-            Some((_, lines)) => lines.push(error.line),
-            None => entries.push((error, Vec::new())),
-        }
-    }
-    let more = entries
-        .iter()
-        .skip(ERRORS_MAX)
-        .map(|(_, lines)| 1 + lines.len())
-        .sum::<usize>()
-        + unlisted;
-    let entries = entries.into_iter().take(ERRORS_MAX).map(|(mut error, lines)| {
-        if !lines.is_empty() {
-            error.problem = format!("{} (also in {})", error.problem, import::lines_in_words(&lines));
-        }
-        error
-    });
-    let rest = (more > 0).then(|| InputError {
-        line: 0,
-        column: String::new(),
-        problem: format!("and {more} more; mend these first"),
-    });
-    let mut refusal = ServiceError::input(entries.chain(rest).collect());
-    refusal.message = format!(
-        "the list has {}; nothing was imported",
-        counted(total, "error", "errors")
-    );
-    refusal
 }
 
 /// Ignores capitals and blanks, as the names of accounts do.

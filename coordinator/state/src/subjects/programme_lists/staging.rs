@@ -18,6 +18,8 @@ use crate::{
 
 /// The maximum number of staged rows of all programmes. It allows five imports at once that each replace a full list.
 const STAGED_MAX: usize = 10 * MEMBERS_MAX;
+/// The number of staged rows that are stored together, so that a commit has few to remove. They take under 64 KB.
+const PIECE_MAX: usize = 20;
 /// The time after its last chunk from which an import counts as abandoned. The next change to any list drops it.
 const ABANDONED_MS: i64 = 600_000;
 
@@ -90,10 +92,13 @@ impl State {
             self.take_staged(import.programme, changes);
         }
         let (tables, key) = (&mut self.subjects.programme_lists, Number(import.programme.0));
-        for (index, row) in (first..).zip(rows) {
-            tables.staged.put(changes, (key, Offset(index)), row.clone());
+        // A chunk that is sent again has the same rows, because its import has the same hash.
+        let (import, mut staged) = (*import, held.unwrap_or(0));
+        let new = rows.get((staged - first) as usize..).unwrap_or_default();
+        for piece in new.chunks(PIECE_MAX) {
+            tables.staged.put(changes, (key, Offset(staged)), piece.to_vec());
+            staged += piece.len() as u32;
         }
-        let (import, staged) = (*import, held.unwrap_or(0).max(first + rows.len() as u32));
         tables.drafts.put(changes, key, Draft { import, staged, at });
     }
 
@@ -101,15 +106,16 @@ impl State {
         let key = Number(programme.0);
         let all = &self.subjects.programme_lists.staged;
         all.range((key, Offset(0))..=(key, Offset(u32::MAX)))
-            .map(|(_, row)| row)
+            .flat_map(|(_, piece)| piece)
     }
 
     /// Drops a programme's staged import, and returns its rows.
     pub(super) fn take_staged(&mut self, programme: ExaminerId, changes: &mut Changes) -> Vec<StagedMember> {
         let rows: Vec<_> = self.staged(programme).cloned().collect();
         let (tables, key) = (&mut self.subjects.programme_lists, Number(programme.0));
-        for index in 0..rows.len() as u32 {
-            tables.staged.remove(changes, &(key, Offset(index)));
+        let pieces = tables.staged.range((key, Offset(0))..=(key, Offset(u32::MAX)));
+        for piece in pieces.map(|(piece, _)| *piece).collect::<Vec<_>>() {
+            tables.staged.remove(changes, &piece);
         }
         tables.drafts.remove(changes, &key);
         rows

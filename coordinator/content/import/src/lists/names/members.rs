@@ -207,9 +207,9 @@ fn member(row: &Row, columns: &Columns, errors: &mut ImportErrors) -> Option<Mem
     (errors.count() == before).then_some(member)
 }
 
-/// Reads an ID without the commas of a number format. It is checked like a roll number, which it becomes in a test.
+/// Reads an ID with ASCII digits, and without the commas of a number format. It is checked like a roll number, which it becomes in a test.
 fn id(row: &Row, place: usize, faults: &mut Faults) -> String {
-    let mut cell = row.cell(place).to_owned();
+    let mut cell = crate::digits::plain(row.cell(place));
     cell.retain(|letter| letter != ',' || !row.numbers.contains_key(&place));
     if is_nothing(&cell) {
         faults.push((

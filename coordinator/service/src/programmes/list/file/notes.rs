@@ -65,7 +65,7 @@ pub(super) fn about(
     ];
     let lists = lists.into_iter().filter(|(_, list)| !list.is_empty());
     let mut all: Vec<_> = lists
-        .map(|(what, list)| format!("{what}: {}.", first_few(list, NAMED_MAX)))
+        .map(|(what, list)| format!("{what}: {}.", first_few(list, NAMED_MAX).trim_end_matches('.')))
         .collect();
 
     all.extend(about_people(file, held));

@@ -64,7 +64,10 @@ impl Columns {
             .flat_map(|place| merged(table, place));
         let names: Vec<_> = names.collect();
         let id = all().find(|place| !names.contains(place) && further::is_id(header.cell(*place)));
-        let id = id.or_else(|| distinct(table, &roll_places(header, mapping)))?;
+        // Roll numbers change more often than registration numbers, and seat numbers with every exam.
+        let mut numbers = roll_places(header, mapping);
+        numbers.sort_by_key(|place| (is_read_as(*place, "seat"), is_read_as(*place, "roll")));
+        let id = id.or_else(|| distinct(table, &numbers))?;
         let batches = all()
             .filter(|place| *place != id && (is_batch(header.cell(*place)) || is_read_as(*place, "batch")));
         let has_second_header = names.len() > 1
@@ -166,8 +169,8 @@ fn name_places(parts: &[(usize, &'static str)]) -> Vec<usize> {
     own.map(|(place, _)| *place).collect()
 }
 
-/// Picks the column that serves as the ID in a list without one: the last of `places` in which no value repeats, or else
-/// the first. A roll number comes first in `places`, and changes more often than the others.
+/// Picks the column that serves as the ID in a list without one: the first of `places` in which no value repeats, or else
+/// the first.
 fn distinct(table: &Table, places: &[usize]) -> Option<usize> {
     let is_distinct = |place: &&usize| {
         let cells = table.rows.iter().map(|row| row.cell(**place));
@@ -177,5 +180,5 @@ fn distinct(table: &Table, places: &[usize]) -> Option<usize> {
             .all(|cell| seen.insert(cell))
             && seen.len() * 2 > table.rows.len()
     };
-    places.iter().rfind(is_distinct).or(places.first()).copied()
+    places.iter().find(is_distinct).or(places.first()).copied()
 }

@@ -204,7 +204,7 @@ fn warnings(old: &Member, new: &Member) -> Vec<String> {
     let all = [
         (
             old.group != new.group,
-            "they move in the planned rounds, and stay in a test that they have begun",
+            "they move in the planned rounds, and stay in a test that has opened",
         ),
         (old.name != new.name, "closed tests keep the name that they had"),
         (

@@ -61,7 +61,7 @@ async fn a_person_is_found_before_any_round_and_only_by_those_who_may() {
     ];
     let sunita = board.find(MEERA, "t2").await["candidates"][0]["number"].to_string();
     for (who, total) in callers {
-        for text in ["T2", "sunita", "पाटील", &sunita] {
+        for text in ["T2", "sunita", "सुनीता", &sunita] {
             assert_eq!(
                 board.find(who, text).await["total"],
                 total,
@@ -162,6 +162,6 @@ async fn a_change_goes_to_the_list_and_from_there_to_the_round() {
     board
         .import_people(&LIST.replace("Asha Ptil", "Asha R. Patil"))
         .await;
-    assert_eq!(board.until_registered(asha, ("Asha R. Patil", 0)).await, first);
+    assert_eq!(board.until_registered(asha, ("Asha R. Patil", 250)).await, first);
     board.stop().await;
 }

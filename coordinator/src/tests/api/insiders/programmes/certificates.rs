@@ -187,6 +187,10 @@ async fn a_ruling_adds_a_certificate_and_another_goes_only_when_a_manager_confir
 async fn a_late_rule_finds_everybody_a_repeat_counts_and_issued_wording_stays() {
     let stage = Stage::set().await;
     let board = &stage.board;
+    // Marks are shown only where there is a portal.
+    let offline = json!({ "url": "https://results.example.org", "is_offline": true });
+    board.post("ops", "portals", offline).await.unwrap();
+    board.approve_link("https://results.example.org").await;
     hold_rounds(&stage).await;
     let preview = async |rule| board.post("asha", &format!("{RULE}/preview"), rule).await;
     refused(preview(rule("Reading", 101)).await, "from 1 to 100");

@@ -219,12 +219,7 @@ impl<'a> Programme<'a> {
     async fn await_marks(&self, round: u16) -> Result<()> {
         let look = async || {
             tokio::time::sleep(Duration::from_millis(500)).await;
-            let row = self
-                .get(&format!("rounds/{round}"))
-                .await?
-                .json::<Value>()
-                .await?["row"]
-                .take();
+            let row: Value = self.get(&format!("rounds/{round}")).await?.json().await?;
             ensure!(
                 row["stage"] == "done" && row["counts"]["done"] == self.teachers.count,
                 "{row}"

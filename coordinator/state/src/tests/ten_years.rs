@@ -61,6 +61,17 @@ fn resident_kb() -> usize {
     4 * pages.split(' ').nth(1).unwrap().parse::<usize>().unwrap()
 }
 
+fn print_start(history: &History) {
+    let mut command = process::Command::new(std::env::current_exe().unwrap());
+    command
+        .args(["ten_years_of", "--nocapture"])
+        .env(START_FROM_STDIN, "1");
+    let mut child = command.stdin(process::Stdio::piped()).spawn().unwrap();
+    let bytes = codec::encode_large(&stored(history)).unwrap();
+    child.stdin.take().unwrap().write_all(&bytes).unwrap();
+    assert!(child.wait().unwrap().success());
+}
+
 /// This process is new, so what it grows by is the state's memory. Its disk is empty, so no page may be read.
 fn measure_start() {
     let mut bytes = Vec::new();
@@ -108,8 +119,9 @@ fn ten_years_of_monthly_rounds_fit() {
         if number % 12 == 0 {
             println!("round {number}: making a test takes {making:.1?}, and ending it {ending:.1?}");
         }
-        if number == 12 || number == rounds {
+        if [12, 24, 120].contains(&number) {
             print_polls(&history);
+            print_start(&history);
         }
     }
     assert!(history.state.active_sittings().count() <= 2 * groups as usize + 1);
@@ -122,19 +134,9 @@ fn ten_years_of_monthly_rounds_fit() {
         .min();
     assert!(least.unwrap() * 3 / 4 > 120 * 2500 && capacity.registrations * 3 / 4 > 120 * 100_000);
 
-    let stored = stored(&history);
-    if is_full {
-        let mut command = process::Command::new(std::env::current_exe().unwrap());
-        command
-            .args(["ten_years_of", "--nocapture"])
-            .env(START_FROM_STDIN, "1");
-        let mut child = command.stdin(process::Stdio::piped()).spawn().unwrap();
-        let bytes = codec::encode_large(&stored).unwrap();
-        child.stdin.take().unwrap().write_all(&bytes).unwrap();
-        assert!(child.wait().unwrap().success());
-    } else {
+    if !is_full {
         let disk: Arc<dyn RowSource> = history.disk.clone();
-        let started = start(&stored, &disk);
+        let started = start(&stored(&history), &disk);
         assert_eq!(started.loaded_rows(), 0);
         assert!(started.registry == history.state.registry && started.blobs == history.state.blobs);
     }

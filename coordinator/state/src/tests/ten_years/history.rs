@@ -238,11 +238,10 @@ impl History {
                 incarnation: Incarnation(round.into()),
                 ..log(node)
             };
-            let frames = chain(log, &frames)
-                .iter()
-                .map(|frame| frame.bytes().clone())
-                .collect();
-            self.issue(LEADER, Command::Frames { frames });
+            for some in chain(log, &frames).chunks(50) {
+                let frames = some.iter().map(|frame| frame.bytes().clone()).collect();
+                self.issue(LEADER, Command::Frames { frames });
+            }
         }
     }
 

@@ -53,8 +53,8 @@ impl Columns {
     pub(super) fn find(table: &Table, header: &Row, mapping: &ColumnMapping) -> Option<Self> {
         let (known, all) = (KIND.header(header, mapping), || 0..header.cells.len());
         let is_read_as = |place: usize, name: &str| {
-            let own = || readings(header.cell(place)).find_map(|text| VOCABULARY.name_of(&words(text)));
-            known.names[place].as_deref().or_else(own) == Some(name)
+            let own = readings(header.cell(place)).find_map(|text| VOCABULARY.name_of(&words(text)));
+            own.or(known.names[place].as_deref()) == Some(name)
         };
         let first = |name| all().find(|place| is_read_as(*place, name));
         let mut parts = layout(header, mapping)?.read;

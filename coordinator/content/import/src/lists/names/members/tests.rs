@@ -45,6 +45,10 @@ fn a_list_is_read_as_offices_head_it() {
             "ID,Name\n01-Feb,Asha\n2,????\n3,Patil, Uma\n4,Om\n5,Ila",
             "3|Patil||| 4|Om||| 5|Ila||| 4  2 ID 3 Name",
         ),
+        (
+            "Seat No,Roll,Name,Class Teacher,जिला\nB1,7,Asha,Tara,Pune",
+            "7|Asha|Pune|Tara||B1",
+        ),
     ] {
         assert_eq!(lines(text).join(" "), expected);
     }

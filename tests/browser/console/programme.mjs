@@ -37,7 +37,7 @@ export async function officersApprove(device, first, second) {
   await second.press("Show what would change");
   await second.sees("has at least 70 % in round 2");
   await second.follow("Ask a second officer");
-  await first.approve(CERTIFICATE);
+  await first.approve("the rule for the certificates", "certificate-rule");
 }
 
 async function imports(manager, moversDistrict, preview) {
@@ -156,7 +156,7 @@ export async function holdsTwoRounds(device) {
   await manager.follow("Import the list…");
   await imports(manager, "Mumbai", "3 added");
   await manager.follow("Plan a round…");
-  await manager.fill({ "File of": file("numeracy.csv", questions("numeracy")) });
+  await manager.fill({ "Questions from": "A new file", "File of": file("numeracy.csv", questions("numeracy")) });
   await plans(manager);
   manager.counts("from the first sign-in to a planned round", FIRST_ROUND_MAX);
   const before = await printsSlips(manager);

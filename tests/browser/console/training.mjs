@@ -71,7 +71,7 @@ async function hallIsCalm(device, { address }, code) {
 
 async function holdsBothTests(device) {
   const examiner = await Examiner.signsIn(device, EXAMINER);
-  assert.deepEqual(await examiner.page.locator("#bar nav a").allInnerTexts(), ["Tests", "Banks", "Marks", "Report"]);
+  assert.deepEqual(await examiner.page.locator("#bar nav a").allInnerTexts(), ["Tests", "Banks", "Marks", "Report", "People"]);
   await examiner.follow("New test…");
   await examiner.fill({ "Class list": file("class.csv", ["ID,Name,Batch", "T1,Asha Patil,A", "T2,Ravi Joshi,B"]) });
   const slips = await creates(examiner);

@@ -1,7 +1,6 @@
 //! What managers, trainers and officers see of a round: its counts, its needs and its slips.
 //!
-//! With `PARIKSHA_CONSOLE_SCREENS`, the console's pages are written into that folder as HTML. With `PARIKSHA_FULL=1`,
-//! the large round has 40,000 people in 1,005 tests, and its timings are printed.
+//! With `PARIKSHA_CONSOLE_SCREENS`, the console's pages are written into that folder as HTML.
 
 pub(super) mod stage;
 
@@ -216,11 +215,7 @@ async fn a_trainer_sees_and_prints_only_her_own_groups() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_large_round_is_one_row_in_lists_and_opens_by_district() {
-    let (trainers, people) = if fixtures::is_full() {
-        (335, 40_000)
-    } else {
-        (21, 63)
-    };
+    let (trainers, people) = (21, 63);
     let (stage, mut list) = (Stage::set().await, "ID,Name,District,Trainer,Batch\n".to_owned());
     for id in 0..people {
         let (trainer, batch) = (id / 3 % trainers, ["Morning", "Afternoon", "Evening"][id % 3]);
@@ -270,11 +265,7 @@ async fn a_large_round_is_one_row_in_lists_and_opens_by_district() {
         ("large-pune", &pune),
         ("large-slips", &slips),
     ] {
-        let began = tokio::time::Instant::now();
         stage.page((MEERA, path), name, "Reading").await;
-        if fixtures::is_full() {
-            println!("{path}: {:?}", began.elapsed());
-        }
     }
     drop(link);
     stage.board.stop().await;

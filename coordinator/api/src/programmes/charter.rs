@@ -72,6 +72,8 @@ pub struct ProgrammeRow {
     pub rounds: u32,
     /// The former managers and trainers who could print slips that may still work. Empty for a trainer.
     pub leavers: Vec<String>,
+    /// The number of valid certificates whose holders no longer meet the rule. It is 0 for a trainer.
+    pub unearned_certificates: u32,
 }
 
 /// A manager of a programme.

@@ -174,6 +174,8 @@ fn row(state: &State, caller: &Caller, id: ExaminerId) -> Option<ProgrammeRow> {
             0
         },
         rounds: state.rounds(id).filter(|(_, round)| !round.is_cancelled).count() as u32,
+        unearned_certificates: (state.programme_certificates(id).filter(|_| sees_staff))
+            .map_or(0, |all| all.unearned),
         leavers: leavers
             .map(|(person, _)| state.examiner_name(person).to_owned())
             .collect(),

@@ -46,6 +46,8 @@ pub struct Certificates {
     pub programme_title: String,
     /// The number of certificates, including withdrawn ones.
     pub count: u32,
+    /// How many of them are [`Validity::Unearned`].
+    pub unearned: u32,
     /// The revision of the portals' file.
     pub revision: Instant,
     /// `None` until the leader has applied this rule to everybody.

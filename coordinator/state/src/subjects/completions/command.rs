@@ -152,6 +152,7 @@ impl State {
             approved_at: held.map_or(at, |held| at.max(held.approved_at.plus_ms(1))),
             programme_title: held.map_or_default(|held| held.programme_title.clone()),
             count: held.map_or(0, |held| held.count),
+            unearned: held.map_or(0, |held| held.unearned),
             revision: held.map_or(at, |held| held.revision),
             checked: None,
         };
@@ -165,6 +166,16 @@ impl State {
         new: Completion,
         changes: &mut Changes,
     ) {
+        let old = self.completion(programme, id).map(|one| one.validity);
+        let title = self.programme(programme).map_or_default(|one| one.title.clone());
+        self.update_certificates(programme, changes, |all| {
+            if all.count == 0 {
+                all.programme_title = title;
+            }
+            all.count += u32::from(old.is_none());
+            all.unearned += u32::from(new.validity == Validity::Unearned);
+            all.unearned -= u32::from(old == Some(Validity::Unearned));
+        });
         let people = &mut self.subjects.completions.people;
         people.put(changes, (Number(programme.0), id), new);
     }
@@ -176,23 +187,15 @@ impl State {
         at: Instant,
         changes: &mut Changes,
     ) {
-        let (mut added, mut has_changed) = (0, false);
+        let mut has_changed = false;
         for &(id, finding) in found {
             if let Some(new) = self.completion_after(programme, (id, finding), at) {
-                added += u32::from(self.completion(programme, id).is_none());
                 has_changed = true;
                 self.put_completion((programme, id), new, changes);
             }
         }
-        let title = self.programme(programme).map_or_default(|one| one.title.clone());
         if has_changed {
-            self.update_certificates(programme, changes, |all| {
-                if all.count == 0 {
-                    all.programme_title = title;
-                }
-                all.count += added;
-                all.revise(at);
-            });
+            self.update_certificates(programme, changes, |all| all.revise(at));
         }
     }
 }

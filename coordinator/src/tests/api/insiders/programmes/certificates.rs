@@ -34,7 +34,8 @@ fn person(board: &Board, id: &str) -> CandidateId {
     board.read(|state| state.member_with_id(programme, id).unwrap().0)
 }
 
-/// Has these people sit a round's only test, and closes it. Returns its name and its paper.
+/// Has these people sit a round's only test, and closes it. Somebody's second answers come late. Returns the test's
+/// name and its paper.
 async fn sit(board: &Board, round: &str, given: &[(&str, [u8; 3])]) -> (String, String) {
     let (programme, round) = (board.programme_id(FLN), round.parse().unwrap());
     let made = board.cluster.until(|state| {
@@ -46,8 +47,12 @@ async fn sit(board: &Board, round: &str, given: &[(&str, [u8; 3])]) -> (String, 
             .then(|| (name, sitting.id.0, sitting.paper.to_string()))
     });
     let (name, sitting, paper) = made.await;
-    for (id, given) in given {
-        board.sit(sitting, person(board, id).0, *given).await;
+    for (index, (id, answers)) in given.iter().enumerate() {
+        if given[..index].iter().any(|(earlier, _)| earlier == id) {
+            board.answer_late(sitting, person(board, id).0, *answers).await;
+        } else {
+            board.sit(sitting, person(board, id).0, *answers).await;
+        }
     }
     let (path, body) = (format!("exams/{name}/ending"), json!({ "without_missing": true }));
     board.post(MEERA, &path, body).await.unwrap();
@@ -211,7 +216,8 @@ async fn a_late_rule_finds_everybody_a_repeat_counts_and_issued_wording_stays() 
         .post(MEERA, "programmes/fln/rounds/2/repeat?confirmed=true", repeat)
         .await
         .unwrap();
-    sit(board, "2.1", &[("T2", WRONG), ("T3", RIGHT)]).await;
+    // Bina's full marks are held back, so they do not count yet.
+    let (test, _) = sit(board, "2.1", &[("T2", RIGHT), ("T2", WRONG), ("T3", RIGHT)]).await;
     until(board, [Some(Valid), Some(Unearned), Some(Valid)]).await;
     let seen = board.get(MEERA, PAGE).await.unwrap();
     assert_eq!(
@@ -223,6 +229,20 @@ async fn a_late_rule_finds_everybody_a_repeat_counts_and_issued_wording_stays() 
             .cluster
             .ctl(&["programme", "certificates", "show", FLN])
             .await,
+        0
+    );
+    stage
+        .page(
+            (MEERA, "programmes/fln"),
+            "home-certificates",
+            "no longer meets its rule",
+        )
+        .await;
+    let (path, body) = (format!("exams/{test}/held-marks"), json!({ "counts": false }));
+    board.post(MEERA, &path, body).await.unwrap();
+    until(board, [Some(Valid); 3]).await;
+    assert_eq!(
+        board.get(MEERA, "programmes/fln").await.unwrap()["unearned_certificates"],
         0
     );
     stage.board.stop().await;

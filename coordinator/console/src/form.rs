@@ -107,6 +107,11 @@ impl Form {
         self.raw(name).trim().to_owned()
     }
 
+    /// Gives a field this value, in place of the one that was sent.
+    pub(crate) fn set(&mut self, name: &str, value: &str) {
+        self.fields.insert(0, (name.into(), value.into()));
+    }
+
     /// Returns a field as a secret. It is not trimmed, because spaces may be part of a password.
     pub(crate) fn secret(&self, name: &str) -> Secret {
         Secret(self.raw(name).to_owned())

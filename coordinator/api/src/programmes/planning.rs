@@ -224,9 +224,14 @@ impl PlanRoundFromFile {
     /// Takes the file, and those parameters that both operations have, from `file`.
     pub fn new(programme: &str, round: &NewRound, file: &SaveBank) -> Result<Self, BadRequest> {
         let json = serde_json::to_vec(round).map_err(|error| BadRequest(error.to_string()))?;
-        let mut parameters = file.parameters();
-        parameters.set("programme", programme.to_owned());
-        Self::decode(&parameters, [&json[..], b"\n", &file.body.0].concat().into())
+        let own = SaveBank {
+            programme: Some(programme.to_owned()),
+            ..file.clone()
+        };
+        Self::decode(
+            &own.parameters(),
+            [&json[..], b"\n", &file.body.0].concat().into(),
+        )
     }
 
     /// Reverses [`Self::new`].

@@ -45,8 +45,9 @@ struct Changed {
     is_at_once: bool,
 }
 
+/// Call it only once an operation has found the programme, whose short name then needs no encoding.
 fn base(form: &Form) -> String {
-    format!("/programmes/{}/rounds", form.text("programme").percent_encoded())
+    format!("/programmes/{}/rounds", form.text("programme"))
 }
 
 fn tomorrow(cx: &Context) -> String {

@@ -110,7 +110,12 @@ pub(crate) async fn page(cx: Context) -> PageResult {
 }
 
 /// Previews the round that the form describes, or plans it if the form is confirmed and nothing stands against that.
-pub(crate) async fn plan(cx: Context) -> PageResult {
+pub(crate) async fn plan(mut cx: Context) -> PageResult {
+    // Reading a file takes a title, and the round's own is not known before its preview.
+    let title = cx.form.text("title");
+    if title.is_empty() {
+        cx.form.set("title", "Round");
+    }
     let (form, questions) = (&cx.form, Questions::read(&cx.form).await?);
     let sealed = questions.sealed();
     let mut checked = check_questions(&cx, &questions).await?;
@@ -126,6 +131,7 @@ pub(crate) async fn plan(cx: Context) -> PageResult {
     let draw = draw_of(form, all_units.clone())?;
     let lacks_draw = draw.is_none() && (checked.paper.is_bank || (checked.has_bank && form.has("penalty")));
     let mut body = NewRound {
+        title,
         audience: audience(form),
         draw: draw.or_else(|| lacks_draw.then(|| any_draw(all_units))),
         questions: sealed,

@@ -1,7 +1,7 @@
 //! Managers and trainers who have left a programme. The slips that they could print still work, until a manager renews
 //! those slips or decides to keep them. One row for each leaver stands for all the tests concerned.
 
-use protocol::{ids::CandidateId, time::Instant};
+use protocol::{exam::ExamId, time::Instant};
 use serde::{Deserialize, Serialize};
 
 use super::{Duty, ExaminerId};
@@ -35,11 +35,10 @@ impl State {
             })
     }
 
-    /// Whether `leaver` could print a person's slip while she had her duty.
-    pub fn could_print(&self, (leaver, left): (ExaminerId, Leaver), id: CandidateId) -> bool {
-        let mut groups = self.exams_of(id).iter().filter_map(|exam| self.round_test(*exam));
-        self.first_slip(id).is_some()
-            && (left.was_manager || groups.any(|test| test.group.trainer == Some(leaver)))
+    /// Whether `leaver` could open one of her programme's tests, and so print its slips, while she had her duty.
+    pub fn could_open(&self, (leaver, left): (ExaminerId, Leaver), exam: ExamId) -> bool {
+        let test = self.round_test(exam);
+        left.was_manager || test.is_some_and(|test| test.group.trainer == Some(leaver))
     }
 
     /// Records that `person` loses her duty. Call it while she still has it.

@@ -397,7 +397,11 @@ impl<'a> Planner<'a> {
         let numbers = state.candidates_in(exam.id(), None);
         let why = if numbers.len() > SLIPS_MAX {
             "are too many for a class test"
-        } else if owner.is_none() && numbers.iter().any(|id| state.test_of_number(*id).is_some()) {
+        } else if owner.is_none()
+            && numbers
+                .iter()
+                .any(|id| state.side_of_number(*id) != state::examiners::Side::Board)
+        {
             "belong to tests, and this will be an exam that officers run"
         } else {
             let people = numbers.into_iter().filter_map(|id| reader.copy(exam, id));

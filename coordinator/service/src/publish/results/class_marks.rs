@@ -72,7 +72,7 @@ impl Handler for GetShownMarks {
                 }),
                 blockers,
                 absentees: view.with_status(Status::Absent).count(),
-                repeated_in: repeated_in(service, &view, caller.examiner())?,
+                repeated_in: repeated_in(service, &view, &caller)?,
                 older_keys: versions::older_keys(service, exam)?
                     .keys()
                     .map(ToString::to_string)
@@ -248,11 +248,7 @@ fn next_stage(state: &State, exam: ExamId) -> (Stage, &'static str) {
 
 /// Returns the titles of the coming sittings that have some of the same questions. It looks only at exams of the same
 /// owner, and for an examiner only at those that she runs.
-fn repeated_in(
-    service: &Service,
-    view: &View,
-    examiner: Option<ExaminerId>,
-) -> Result<Vec<String>, ServiceError> {
+fn repeated_in(service: &Service, view: &View, caller: &Caller) -> Result<Vec<String>, ServiceError> {
     let own = view.inputs.keys.iter().map(|key| lookup::paper_ref(&key.paper));
     let (own, now) = (own.collect::<Result<Vec<_>, _>>()?, service.now());
     let mut coming: Vec<_> = service.centre.read(|state| {
@@ -260,7 +256,7 @@ fn repeated_in(
         let is_related = |exam| {
             state.slips_since(exam).is_some()
                 && owner(exam) == owner(view.sheets.exam)
-                && examiner.is_none_or(|her| state.runs_test(her, exam))
+                && lookup::reaches(state, caller, exam)
         };
         let is_coming = |one: &&Sitting| {
             one.exam().is_some_and(is_related)

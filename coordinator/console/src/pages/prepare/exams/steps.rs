@@ -160,6 +160,10 @@ impl Steps<'_> {
         self.is_examiners() || (closes_itself && self.is_short())
     }
 
+    fn is_of_round(&self) -> bool {
+        self.test.as_ref().is_some_and(|test| test.round.is_some())
+    }
+
     fn is_held_up(&self) -> bool {
         let waits = |one: &Ending| !one.waits_for.is_empty();
         self.test.as_ref().is_some_and(|test| test.is_blocked) || self.ending.as_ref().is_some_and(waits)

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
     findings::{Breach, Case},
+    programme_acts::Round,
     questions::{File, Key, Question},
     steps::{Bank, Examiner, List, RoundNo, Showing, Student, TestNo},
 };
@@ -21,23 +22,6 @@ pub(super) struct Model {
     /// `None` in a term without a programme.
     pub(super) list: Option<List>,
     pub(super) rounds: BTreeMap<RoundNo, Round>,
-}
-
-/// A programme's round or repeat. Its tests join the model when it opens.
-#[derive(Clone)]
-pub(super) struct Round {
-    /// The product's name for it, such as `1.1`.
-    pub(super) name: String,
-    /// The round that it repeats, or itself.
-    pub(super) original: RoundNo,
-    pub(super) bank: Option<Bank>,
-    pub(super) keys: Vec<(Question, Key)>,
-    /// Whether a repeat is for a student. It lacks those for whom that depends on marks that are awaited.
-    pub(super) is_for: BTreeMap<Student, bool>,
-    /// The list when it was planned.
-    pub(super) list: List,
-    /// `None` once it has opened.
-    pub(super) opens: Option<i64>,
 }
 
 /// It decides which answers are right, whether the question counts, or both.
@@ -304,14 +288,6 @@ impl Model {
     pub(super) fn running_for(&self, student: Student) -> Option<TestNo> {
         let mut all = self.all_running().into_iter();
         all.find(|no| self.tests[no].slips.contains_key(&student))
-    }
-
-    /// Returns a student's tests in a round and its repeat, the earlier first.
-    pub(super) fn attempts(&self, original: RoundNo, student: Student) -> Vec<(TestNo, &Test)> {
-        let own = self.tests.iter().filter(|(no, test)| {
-            self.rounds[&(**no / 2)].original == original && test.slips.contains_key(&student)
-        });
-        own.map(|(no, test)| (*no, test)).collect()
     }
 
     pub(super) fn last_sitting(&mut self, test: TestNo) -> Option<&mut Sitting> {

@@ -7,14 +7,32 @@ use serde_json::{Value, json};
 use super::{
     desk_acts::{draw, keys_in},
     findings::{Breach, Case},
-    model::{Due, Round, Test},
-    steps::{Examiner, List, RoundNo, Source, Student, TRAINERS},
+    model::{Due, Test},
+    questions::{Key, Question},
+    steps::{Bank, Examiner, List, RoundNo, Source, Student, TRAINERS},
     world::{World, add_account},
 };
 
 const MANAGER: &str = "meera";
 /// A repeat is for the absentees, and for those below this share of the marks.
 const REPEAT_BELOW_PERCENT: u8 = 60;
+
+/// A programme's round or repeat. Its tests join the model when it opens.
+#[derive(Clone)]
+pub(super) struct Round {
+    /// The product's name for it, such as `1.1`.
+    pub(super) name: String,
+    /// The round that it repeats, or itself.
+    pub(super) original: RoundNo,
+    pub(super) bank: Option<Bank>,
+    pub(super) keys: Vec<(Question, Key)>,
+    /// Whether a repeat is for a student. It lacks those for whom that depends on marks that are awaited.
+    pub(super) is_for: BTreeMap<Student, bool>,
+    /// The list when it was planned.
+    pub(super) list: List,
+    /// `None` once it has opened.
+    pub(super) opens: Option<i64>,
+}
 
 /// Returns the students of a list, each with the index of their trainer.
 pub(super) fn students(list: List) -> impl Iterator<Item = (Student, u8)> {

@@ -9,7 +9,7 @@ use super::{
     findings::{Breach, Case, View},
     model::{Due, Model, Test},
     rules::{Breaches, Seen, judge},
-    steps::{Examiner, RoundNo, Student, TRAINERS},
+    steps::{Examiner, RoundNo, Student, TRAINERS, TestNo},
     world::World,
 };
 
@@ -28,6 +28,14 @@ fn sure_share(test: &Test, student: Student) -> Option<f64> {
 }
 
 impl Model {
+    /// Returns a student's tests in a round and its repeat, the earlier first.
+    pub(super) fn attempts(&self, original: RoundNo, student: Student) -> Vec<(TestNo, &Test)> {
+        let own = self.tests.iter().filter(|(no, test)| {
+            self.rounds[&(**no / 2)].original == original && test.slips.contains_key(&student)
+        });
+        own.map(|(no, test)| (*no, test)).collect()
+    }
+
     /// Returns the rounds that have a closed test, without their repeats.
     fn rounds_with_marks(&self) -> Vec<RoundNo> {
         let closed = self

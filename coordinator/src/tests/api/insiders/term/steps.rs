@@ -6,6 +6,7 @@ use std::fmt;
 
 use rand::{RngExt as _, SeedableRng as _, rngs::StdRng, seq::IndexedRandom as _};
 
+pub(super) use self::programme::{List, RoundNo, TRAINERS};
 use super::questions::{File, QUESTIONS};
 
 /// A test's place in the term. Steps name it, so they keep their meaning while others are left out.
@@ -15,14 +16,6 @@ pub(super) type Student = u8;
 /// The seed of what a student answers.
 pub(super) type Luck = u8;
 
-/// A round's or a repeat's place in a programme's term. It has the tests `2 * place` and the next, one for each trainer.
-pub(super) type RoundNo = u8;
-/// For each of a programme's students from S1 on, the index of their trainer in [`TRAINERS`]. `None` is not on the list.
-pub(super) type List = [Option<u8>; 5];
-
-pub(super) const TRAINERS: [&str; 2] = ["tara", "uma"];
-/// Every term with this remainder is a programme's.
-const PROGRAMME_SEEDS: (u64, u64) = (6, 5);
 pub(super) const CLASS: [Student; 4] = [1, 2, 3, 4];
 pub(super) const LATECOMER: Student = 5;
 
@@ -137,16 +130,15 @@ struct Dice {
     owners: Vec<Examiner>,
 }
 
-/// Returns a term of three tests of Esha's and one of Farid's, or a programme's.
+/// Returns a term of three tests of Esha's and one of Farid's, or for every sixth seed a programme's.
 pub(super) fn generate(seed: u64) -> Vec<Step> {
     let mut dice = Dice {
         random: StdRng::seed_from_u64(seed),
         steps: Vec::new(),
         owners: Vec::new(),
     };
-    if seed % PROGRAMME_SEEDS.0 == PROGRAMME_SEEDS.1 {
-        dice.programme();
-        return dice.steps;
+    if seed % 6 == 5 {
+        return dice.programme();
     }
     for bank in [Bank::Own, Bank::Shared] {
         let file = dice.file();
@@ -399,12 +391,7 @@ impl fmt::Display for Step {
                 f,
                 "Round {round} repeats round {of} for those absent or below 60 %"
             ),
-            Self::OpenRound(round) => write!(
-                f,
-                "Round {round} opens, as the tests {} and {}",
-                2 * round,
-                2 * round + 1
-            ),
+            Self::OpenRound(round) => write!(f, "Round {round} opens, from test {} on", 2 * round),
             Self::EndTerm => write!(f, "The examiners close, decide and show whatever waits for them"),
         }
     }

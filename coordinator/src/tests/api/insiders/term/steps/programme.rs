@@ -2,12 +2,17 @@
 
 use rand::RngExt as _;
 
-use super::{
-    Bank, CORRECTIONS, DECISIONS, Dice, List, QUESTIONS, RIGHTS, Right, RoundNo, SHOWINGS, Source, Step,
-};
+use super::{Bank, CORRECTIONS, DECISIONS, Dice, QUESTIONS, RIGHTS, Right, SHOWINGS, Source, Step};
+
+/// A round's or a repeat's place in a programme's term. It has the tests `2 * place` and the next, one for each trainer.
+pub(in super::super) type RoundNo = u8;
+/// For each of a programme's students from S1 on, the index of their trainer in [`TRAINERS`]. `None` is not on the list.
+pub(in super::super) type List = [Option<u8>; 5];
+
+pub(in super::super) const TRAINERS: [&str; 2] = ["tara", "uma"];
 
 impl Dice {
-    pub(super) fn programme(&mut self) {
+    pub(super) fn programme(mut self) -> Vec<Step> {
         let (file, mut list) = (self.file(), [Some(0), Some(0), Some(1), Some(1), None]);
         self.steps.extend([
             Step::SaveBank(Bank::Shared, file, Right::Older),
@@ -34,6 +39,7 @@ impl Dice {
             self.round(round);
         }
         self.steps.push(Step::EndTerm);
+        self.steps
     }
 
     /// Moves, removes or adds two students. The first always stays, because a list cannot be empty.

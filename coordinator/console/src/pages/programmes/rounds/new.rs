@@ -113,8 +113,8 @@ pub(crate) async fn page(cx: Context) -> PageResult {
 pub(crate) async fn plan(mut cx: Context) -> PageResult {
     // Reading a file takes a title, and the round's own is not known before its preview.
     let title = cx.form.text("title");
-    if title.is_empty() {
-        cx.form.set("title", "Round");
+    if let Some((name, _)) = cx.form.file().ok().filter(|_| title.is_empty()) {
+        cx.form.set("title", &name);
     }
     let (form, questions) = (&cx.form, Questions::read(&cx.form).await?);
     let sealed = questions.sealed();

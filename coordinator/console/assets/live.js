@@ -58,7 +58,9 @@ function update(html, isSamePage) {
   }
   if ([...document.querySelectorAll("#notes .request")].some(({ id }) => !fresh.getElementById(id))) renew();
   if (isSamePage) document.title = fresh.title;
-  patchAll(fresh.querySelectorAll("[data-live]"));
+  // A part that has just come to rest has lost its mark, and still needs its last content.
+  const ended = [...document.querySelectorAll("[data-live]")].flatMap(({ id }) => fresh.getElementById(id) ?? []);
+  patchAll(new Set([...fresh.querySelectorAll("[data-live]"), ...ended]));
 }
 
 /** If this fails, the parts stay as they are until the page is loaded again. */
@@ -68,7 +70,7 @@ async function renew() {
   patchAll(new DOMParser().parseFromString(html, "text/html").querySelectorAll("[data-renew]"));
 }
 
-/** @param {NodeListOf<Element>} parts */
+/** @param {Iterable<Element>} parts */
 function patchAll(parts) {
   for (const part of parts) {
     const shown = document.getElementById(part.id);

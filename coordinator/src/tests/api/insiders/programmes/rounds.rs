@@ -187,7 +187,6 @@ async fn a_round_gives_each_batch_its_slot_and_the_next_needs_only_its_day() {
         before[0] == before[1] && before[0] != before[2],
         "each slot has one draw"
     );
-    assert_eq!(board.read(State::check), [""; 0]);
     board.stop().await;
 }
 

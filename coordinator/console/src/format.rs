@@ -145,7 +145,9 @@ pub(crate) trait Words: AsRef<str> {
 
     /// Percent-encodes the text for use as one segment of a path, or one value of a query.
     fn percent_encoded(&self) -> String {
-        utf8_percent_encode(self.as_ref(), NON_ALPHANUMERIC).to_string()
+        // Short names have dashes, and the trail reads them from the address as it is.
+        const ENCODED: &percent_encoding::AsciiSet = &NON_ALPHANUMERIC.remove(b'-');
+        utf8_percent_encode(self.as_ref(), ENCODED).to_string()
     }
 }
 

@@ -1,5 +1,5 @@
 //! Lists the papers of an owner's closed tests whose keys are compared. The copies of a round's paper have the same key
-//! except for rulings, so one of them stands for all. Blocks the thread.
+//! except for rulings, so one of them stands for all in its round. Blocks the thread.
 
 use std::{
     collections::HashSet,
@@ -30,8 +30,9 @@ pub(super) fn of_owner(service: &Service, owner: ExaminerId) -> Papers {
     for some in tests.chunks(READ_AT_ONCE) {
         service.centre.read(|state| {
             for exam in some.iter().filter(|exam| !state.is_hidden(**exam)) {
+                let round = state.round_test(*exam).map(|test| test.round);
                 let own = state.opened_papers(*exam).into_iter();
-                let new = own.filter(|paper| seen.insert(original(state, *paper)));
+                let new = own.filter(|paper| seen.insert((round, original(state, *paper))));
                 papers.extend(new.map(|paper| (paper, *exam)));
             }
         });

@@ -330,6 +330,7 @@ async fn settle_a_mended_file(stage: &Stage) {
             "This is right",
         )
         .await;
+    assert_eq!(keys[0]["tests"], json!(["Before", "After", "Again"]));
     let choice = json!({ "paper": keys[0]["paper"], "item": keys[0]["item"] });
     board
         .post(MEERA, "corrections?programme=fln", choice)

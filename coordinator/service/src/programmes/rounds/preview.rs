@@ -43,11 +43,10 @@ pub(super) fn describe(
         let unserved = districts
             .into_iter()
             .filter(|district| !is_served(state, *district));
-        let unserved = unserved.map(|district| {
-            let place = district_name(state, district);
-            format!(
-                "{place} has no exam server of its own; ask an officer to add one before the round starts"
-            )
+        let places: Vec<_> = unserved.map(|district| district_name(state, district)).collect();
+        let unserved = (!places.is_empty()).then(|| {
+            let places = places.join(", ");
+            format!("there is no exam server in {places}; ask an officer to add one before the round starts")
         });
         // A move is not refused for a batch that had no test before it either.
         let mut misfits = unplaced(state, round, &work.unplaced, now);
@@ -60,7 +59,7 @@ pub(super) fn describe(
         misfits.extend(unplaced(state, round, &work.unmoved, now));
         let plan = RoundPlan {
             opened: work.tests.iter().filter(|test| test.has_opened).count() as u32,
-            warnings: unserved.chain(left_out).collect(),
+            warnings: unserved.into_iter().chain(left_out).collect(),
             refusals: [misfits, bounds(state, &work), clashes(state, key, round, &timed)].concat(),
             ..summary(state, key, round, &tests)
         };

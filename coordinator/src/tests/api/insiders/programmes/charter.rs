@@ -72,7 +72,7 @@ async fn two_officers_approve_a_programme_whose_account_is_no_persons() {
     );
 
     board
-        .post("asha", &path, json!({ "managers": ["nitin"] }))
+        .post("asha", &path, json!({ "managers": ["ojas"] }))
         .await
         .unwrap();
     board.approve().await;
@@ -87,15 +87,15 @@ async fn two_officers_approve_a_programme_whose_account_is_no_persons() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_manager_reads_only_the_invitations_that_her_list_made_and_those_accounts_only_train() {
     let mut board = Board::with_programme().await;
-    board.add_programme("ict", "nitin").await;
+    board.add_programme("ict", "ojas").await;
     import(&board, (MEERA, FLN), LIST).await;
-    import(&board, ("nitin", "ict"), &LIST.replace("uma", "vani")).await;
+    import(&board, ("ojas", "ict"), &LIST.replace("uma", "vani")).await;
     let invitations = async |board: &Board, who, programme: &str| {
         let path = format!("programmes/{programme}/invitations");
         board.send(who, &path, "").await.unwrap()
     };
     assert_eq!(
-        column(&invitations(&board, "nitin", "ict").await, "name"),
+        column(&invitations(&board, "ojas", "ict").await, "name"),
         ["vani"]
     );
     let first = invitations(&board, MEERA, FLN).await;

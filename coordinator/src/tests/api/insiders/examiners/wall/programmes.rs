@@ -29,7 +29,7 @@ const TARA: &str = "tara";
 /// Another trainer of the same programme.
 const UMA: &str = "uma";
 /// The manager of another programme.
-const NITIN: &str = "nitin";
+const OJAS: &str = "ojas";
 
 const LIST: &str =
     "ID,Name,District,Trainer\n1,Gita Gore,mumbai,tara\n2,Hari Hande,mumbai,tara\n3,Isha Iyer,mumbai,uma\n";
@@ -37,7 +37,7 @@ const LIST: &str =
 /// Returns Tara's tests in a round that is over, and in one that is planned.
 async fn set_up(board: &mut Board) -> [Target; 2] {
     board.add_programme(FLN, MEERA).await;
-    board.add_programme("ict", NITIN).await;
+    board.add_programme("ict", OJAS).await;
     board.add_uncalled_portal().await;
     let imported = board
         .send(MEERA, "programmes/fln/list?confirmed=true", LIST)
@@ -147,7 +147,7 @@ async fn as_trainer(board: &Board, who: &str, request: &Request) -> Vec<String> 
     );
     let is_wrong = match &reply {
         Ok(_) => !is_listed || (who == UMA && !is_reading),
-        Err(why) if !is_listed => !is_barred(why) && !why.starts_with("40"),
+        Err(why) if !is_listed => !["400", "403", "404"].iter().any(|status| why.starts_with(status)),
         Err(why) => who == TARA && is_reading && is_barred(why),
     };
     if is_wrong || (reply.is_err() && deeds(board, who) != before) {
@@ -180,7 +180,7 @@ async fn each_operation_reaches_a_programme_only_for_its_manager_and_a_group_onl
     {
         for (place, request) in all_requests(spec, target, target).into_iter().enumerate() {
             let build = |path: &Target, body: &Target| all_requests(spec, path, body).swap_remove(place);
-            faults.extend(intrude(&board, NITIN, target, |named| build(named, named)).await);
+            faults.extend(intrude(&board, OJAS, target, |named| build(named, named)).await);
             // The manager cannot carry anything from the programme into a test of her own.
             if spec.method != Method::Get && build(&own, &own).body != build(&own, target).body {
                 let reply = build(&own, target).send(&board, MEERA).await;
@@ -238,7 +238,7 @@ async fn the_console_shows_outsiders_nothing_and_every_link_works_for_a_manager_
             "?exam={exam}&sitting={sitting}&candidate={candidate}&paper={paper}&programme={programme}";
         let path = targets[0].fill(&format!("{path}{query}"));
         let is_reading = method == reqwest::Method::GET;
-        for who in [NITIN, UMA] {
+        for who in [OJAS, UMA] {
             let before = deeds(&board, who);
             let (status, page) = visit(&board, &console, who, method.clone(), &path).await;
             // The round's title is no secret for its other trainer.

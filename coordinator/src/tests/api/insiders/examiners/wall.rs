@@ -4,7 +4,11 @@ mod programmes;
 
 use std::net::{SocketAddr, TcpListener};
 
-use ops_api::{Method, Permission, access::examiners::OPERATIONS, operations::specs};
+use ops_api::{
+    Method, Permission,
+    access::examiners::{OPERATIONS, TRAINERS_OPERATIONS},
+    operations::specs,
+};
 use protocol::audit::AuditOutcome;
 
 use super::{
@@ -89,7 +93,8 @@ async fn an_examiner_is_refused_every_operation_that_is_not_on_her_list() {
         board.target(ESHA, TITLE, Stage::Closed).await,
     ];
     let mut others = specs();
-    others.retain(|spec| spec.permission != Permission::Anyone && !OPERATIONS.contains(&spec.name));
+    let listed = [OPERATIONS, TRAINERS_OPERATIONS].concat();
+    others.retain(|spec| spec.permission != Permission::Anyone && !listed.contains(&spec.name));
     for spec in others {
         for (who, target) in [(FARID, &targets[0]), (FARID, &targets[1]), (ESHA, &targets[1])] {
             let request = Request {

@@ -114,15 +114,14 @@ pub(crate) async fn invite(cx: Context) -> PageResult {
     let all = cx.call(InviteTrainers { programme }).await?;
     let origin = cx.form.origin();
     let link = |one: &TrainerInvitation| {
-        let (account, code) = (one.name.percent_encoded(), one.code.0.percent_encoded());
+        let (account, code) = (one.name.percent_encoded(), &one.code.0);
         format!("{origin}/activate?account={account}&invitation={code}")
     };
     let file = export::invitations::of_trainers(&all, Some(&link)).map_err(ServiceError::fault)?;
     Reply::fragment(&InvitationsFile {
         name,
         count: all.len(),
-        // Excel needs this mark to read the names as UTF-8.
-        file: STANDARD.encode(["\u{feff}".as_bytes(), &file].concat()),
+        file: STANDARD.encode(file),
     })
 }
 

@@ -106,6 +106,14 @@ async fn a_round_counts_its_people_and_silence_is_never_absence() {
     assert_eq!(counts(&round), [7, 3, 0, 1, 1, 2]);
     let listed = board.get(MEERA, "programmes/fln/rounds").await.unwrap();
     assert_eq!(listed["rounds"][0]["counts"], round["counts"]);
+    every_view_shows_it(&stage, &vinas).await;
+    drop(mumbai);
+    stage.board.stop().await;
+}
+
+/// Reads a round with a cut line and essays through its filters, the console and the command line.
+async fn every_view_shows_it(stage: &Stage, vinas: &Value) {
+    let (board, home) = (&stage.board, (MEERA, "programmes/fln"));
     let essays = board.get(MEERA, &format!("{ROUND}?need=essays")).await.unwrap();
     assert_eq!(essays["districts"][1]["trainers"], json!([]));
     refused(board.get(MEERA, &format!("{ROUND}?need=luck")).await, "cut-line");
@@ -136,8 +144,6 @@ async fn a_round_counts_its_people_and_silence_is_never_absence() {
         let words: Vec<_> = ["round"].into_iter().chain(command.split(' ')).collect();
         assert_eq!(board.cluster.ctl(&words).await, 0, "{command}");
     }
-    drop(mumbai);
-    stage.board.stop().await;
 }
 
 fn second_person(board: &Board, test: &Value) -> u32 {

@@ -100,7 +100,6 @@ async function firstRoundIsSat(device, manager, slips) {
   await manager.sees("Pune", "#needs");
   await manager.look("round");
   const round = manager.page.url();
-  await manager.follow("Pune", "#groups");
   await manager.follow(TRAINERS.Pune, "#groups");
   await manager.sees("pune-1", "#waiting");
   await manager.sees("these names may be out of date", "#who-sits");

@@ -175,7 +175,9 @@ fn no_listed_help_has_a_retired_word() {
     let mut faults = Vec::new();
     for help in PROGRAMS.iter().flat_map(|(program, _)| help::listed(program)) {
         // In a test, "batch" is the ordinary word for a sitting, and a class list has roll numbers.
-        let is_about_tests = help.path.starts_with("parikshactl test") || help.path == "parikshactl report";
+        let is_about_tests = ["test", "report", "programme", "round", "candidate correct"]
+            .iter()
+            .any(|command| help.path.starts_with(&format!("parikshactl {command}")));
         let is_ordinary = |words: &str| words.contains(" batch") || words.starts_with("roll ");
         let found = help.prose().flat_map(retired_words);
         let found = found.filter(|words| !(is_about_tests && is_ordinary(words)));

@@ -132,7 +132,7 @@ pub(crate) struct RoundOptions {
     /// The papers of a bank, from the last column of `paper banks`, e.g. 1v1
     #[arg(long, value_name = "PAPER", value_delimiter = ',', conflicts_with = "same_as")]
     pub(super) bank: Vec<String>,
-    /// Take the questions of this round, with your corrections
+    /// Take the questions of this round, with your key corrections
     #[arg(long, value_name = "ROUND")]
     pub(super) same_as: Option<String>,
     /// Draw a paper for each slot, as in `paper draw` [default: all questions]

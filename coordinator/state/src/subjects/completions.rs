@@ -71,7 +71,7 @@ pub struct Completion {
     /// Their ID on the list when it was issued. Its number and check code are derived from this.
     pub person_id: String,
     pub name: String,
-    /// The last names that it had before, oldest first.
+    /// Empty until its name changes. Then the name of its issue, and the last ones that it had since.
     pub former_names: Vec<String>,
     pub issued_at: Instant,
     pub validity: Validity,

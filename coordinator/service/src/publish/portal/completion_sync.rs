@@ -113,9 +113,10 @@ pub(super) fn write(service: &Service, name: &str, out: impl Write) -> Result<()
 }
 
 fn holder(one: &Completion) -> Holder {
+    let former = one.former_names.iter().filter(|name| **name != one.name);
     Holder {
         name: one.name.clone(),
-        former_names: one.former_names.clone(),
+        former_names: former.cloned().collect(),
         id: one.person_id.clone(),
         issued_at: one.issued_at,
         withdrawn_at: one.withdrawn_at(),

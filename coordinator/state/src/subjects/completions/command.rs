@@ -89,10 +89,15 @@ impl State {
         };
         if held.name != member.name {
             new.name.clone_from(&member.name);
-            new.former_names.retain(|name| *name != member.name);
-            new.former_names.push(held.name.clone());
-            let excess = new.former_names.len().saturating_sub(FORMER_NAMES_MAX);
-            new.former_names.drain(..excess);
+            // The first name always stays, or a few changes would hide that the certificate was somebody else's.
+            let first = held.former_names.first();
+            new.former_names
+                .retain(|name| *name != member.name || Some(name) == first);
+            new.former_names
+                .extend((Some(&held.name) != first).then(|| held.name.clone()));
+            if new.former_names.len() > FORMER_NAMES_MAX {
+                new.former_names.remove(1);
+            }
         }
         (new != *held).then_some(new)
     }

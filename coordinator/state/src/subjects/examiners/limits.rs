@@ -20,7 +20,7 @@ use crate::{
         rejection::Rejection,
     },
     state::State,
-    subjects::exam::ExamCommand,
+    subjects::{exam::ExamCommand, rounds::RoundCommand},
 };
 
 /// The maximum time from the opening of a batch in an examiner's test until the last person can finish. It leaves the
@@ -141,6 +141,12 @@ impl State {
                 vec![("decided answers", self.decisions.items.len(), DECIDED_ITEMS_MAX)]
             }
             Command::Subject(SubjectCommand::Exam(ExamCommand::Register(..))) => vec![people],
+            // A round's tests follow the list, so each import can add registrations without any new test.
+            Command::Subject(SubjectCommand::Rounds(RoundCommand::Enrol(exam, all)))
+                if all.iter().any(|(id, _)| self.registered(*exam, *id).is_none()) =>
+            {
+                vec![people]
+            }
             Command::Subject(SubjectCommand::Examiners(command)) => match command {
                 ExaminerCommand::Create(new) => {
                     let count = registry.active.exam_count();
@@ -233,5 +239,19 @@ fn adds_sitting(command: &Command) -> bool {
             ..
         } => matches!(asked.change, Change::Paper(_)),
         _ => command.plan().is_some(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use protocol::{hash::Hash, ids::CandidateId};
+
+    use super::*;
+
+    #[test]
+    fn a_newcomer_to_a_rounds_test_counts_against_the_examiners_share_of_registrations() {
+        let enrol = RoundCommand::Enrol(ExamId::of("test-a"), vec![(CandidateId(1), Hash::ZERO)]);
+        let bounds = State::default().bounds_used_by(&Command::Subject(SubjectCommand::Rounds(enrol)));
+        assert!(matches!(bounds[..], [("registrations", ..)]));
     }
 }

@@ -247,3 +247,34 @@ async fn a_late_rule_finds_everybody_a_repeat_counts_and_issued_wording_stays() 
     );
     stage.board.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn no_changes_of_name_hide_to_whom_a_certificate_was_issued() {
+    let stage = Stage::set().await;
+    let board = &stage.board;
+    let offline = json!({ "url": "https://results.example.org", "is_offline": true });
+    board.post("ops", "portals", offline).await.unwrap();
+    board.approve_link("https://results.example.org").await;
+    let sat = json!({ "title": "Reading", "hours": 30, "conditions": [{ "round": 1 }] });
+    set_rule(board, sat).await;
+    stage.import(LIST).await;
+    stage.plan(PAPER).await;
+    sit(board, "1", &[("T1", RIGHT)]).await;
+    until(board, [Some(Valid), None, None]).await;
+    let (programme, id) = (board.programme_id(FLN), person(board, "T1"));
+    let mut former = Vec::new();
+    for name in ["Om", "Anil Apte", "Ali", "Bal", "Dev", "Eka", "Gul", "Om"] {
+        let (path, body) = (
+            format!("candidates/{id}/registrations"),
+            json!({ "patch": { "name": name } }),
+        );
+        board.post("asha", &path, body).await.unwrap();
+        let renamed = board.cluster.until(|state| {
+            let one = state.completion(programme, id)?;
+            (one.name == name).then(|| one.former_names.clone())
+        });
+        former = renamed.await;
+    }
+    assert_eq!(former, ["Anil Apte", "Bal", "Dev", "Eka", "Gul"]);
+    stage.board.stop().await;
+}

@@ -266,7 +266,7 @@ impl<'a> Programme<'a> {
     }
 
     async fn check_gain(&self) -> Result<()> {
-        let report = format!("report --programme {NAME} --rounds 1,2");
+        let report = format!("report --programme {NAME} --rounds 1,2 --gain");
         let report = timed("the report", "5 s", self.manager.ctl(&report)).await?;
         let total = &report["report"]["everybody"]["total"];
         let is_right = |field: &str, round| {

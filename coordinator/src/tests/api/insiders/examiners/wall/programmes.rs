@@ -14,7 +14,7 @@ use super::{TITLE, console_routes, deeds, intrude, leak, visit};
 use crate::{
     harness::Cluster,
     tests::api::insiders::{
-        board::{Board, PAPER, RIGHT, WRONG},
+        board::{Board, ESSAY, PAPER, RIGHT, WRONG, refused},
         examiners::{
             Held, QUIZ,
             samples::{OWN_ACCOUNT, Request, requests},
@@ -34,8 +34,8 @@ const OJAS: &str = "ojas";
 const LIST: &str =
     "ID,Name,District,Trainer\n1,Gita Gore,mumbai,tara\n2,Hari Hande,mumbai,tara\n3,Isha Iyer,mumbai,uma\n";
 
-/// Returns Tara's tests in a round that is over, and in one that is planned.
-async fn set_up(board: &mut Board) -> [Target; 2] {
+/// Returns Tara's test in a round with these questions, once it has opened.
+async fn open_round(board: &mut Board, questions: &str) -> Target {
     board.add_programme(FLN, MEERA).await;
     board.add_programme("ict", OJAS).await;
     board.add_uncalled_portal().await;
@@ -46,21 +46,28 @@ async fn set_up(board: &mut Board) -> [Target; 2] {
     board.sign_in_as(TARA).await;
     board.sign_in_as(UMA).await;
     let saved = board
-        .send(MEERA, "banks?programme=fln&confirmed=true&title=Bank", QUIZ)
+        .send(MEERA, "banks?programme=fln&confirmed=true&title=Bank", questions)
         .await;
     let number = saved.unwrap()["bank"].as_u64().unwrap() as u32;
     let bank = board.get(MEERA, "banks?programme=fln").await.unwrap();
     let bank = (number, bank[0]["papers"][0].as_str().unwrap().to_owned());
 
-    let over = Box::pin(plan(board, &bank, "1", "now")).await;
-    let paper = over.test.paper.parse().unwrap();
+    let open = Box::pin(plan(board, &bank, "1", "now")).await;
+    let paper = open.test.paper.parse().unwrap();
     board
         .cluster
         .until(|state| state.is_released(paper).then_some(()))
         .await;
+    open
+}
+
+/// Returns Tara's tests in a round that is over, and in one that is planned.
+async fn set_up(board: &mut Board) -> [Target; 2] {
+    let over = Box::pin(open_round(board, QUIZ)).await;
     board.answer(&over.test, &[RIGHT, WRONG]).await;
     board.close_test(&over.test).await;
-    [over, Box::pin(plan(board, &bank, "2", "+30h")).await]
+    let planned = Box::pin(plan(board, &over.bank, "2", "+30h")).await;
+    [over, planned]
 }
 
 async fn plan(board: &Board, bank: &(u32, String), round: &str, time: &str) -> Target {
@@ -104,10 +111,10 @@ async fn plan(board: &Board, bank: &(u32, String), round: &str, time: &str) -> T
     }
 }
 
-/// Returns an operation's requests, each also with the parameter `programme`.
+/// Returns an operation's requests, and for one whose path names nothing also those with the parameter `programme`.
 fn all_requests(spec: Spec, own: &Target, named: &Target) -> Vec<Request> {
     let mut all = requests(spec, own, named);
-    if !spec.has_path_parameter("programme") && spec.method == Method::Get {
+    if !spec.path.contains('{') && spec.method == Method::Get {
         let more = requests(spec, own, named).into_iter().map(|mut request| {
             let sign = if request.path.contains('?') { '&' } else { '?' };
             request.path = format!("{}{sign}programme={}", request.path, own.programme);
@@ -166,7 +173,7 @@ async fn each_operation_reaches_a_programme_only_for_its_manager_and_a_group_onl
     let is_examiners =
         |spec: &Spec| OPERATIONS.contains(&spec.name) || TRAINERS_OPERATIONS.contains(&spec.name);
     let (listed, others): (Vec<_>, Vec<_>) = all.into_iter().partition(is_examiners);
-    for (spec, who) in others.into_iter().flat_map(|spec| [(spec, MEERA), (spec, TARA)]) {
+    for (spec, who) in others.into_iter().zip([MEERA, TARA].into_iter().cycle()) {
         let request = requests(spec, &targets[0], &targets[0]).swap_remove(0);
         let reply = request.send(&board, who).await;
         let is_refused = reply
@@ -174,10 +181,10 @@ async fn each_operation_reaches_a_programme_only_for_its_manager_and_a_group_onl
             .is_err_and(|why| why.starts_with("403") || why.starts_with("401"));
         faults.extend((!is_refused).then(|| format!("{request:?} by {who} gets {reply:?}")));
     }
-    for (target, spec) in targets
-        .iter()
-        .flat_map(|one| listed.iter().map(move |spec| (one, *spec)))
-    {
+    // A planned test has little to read, but takes changes that a closed one refuses anyway.
+    let changes = listed.iter().filter(|spec| spec.method != Method::Get);
+    let planned = changes.map(|spec| (&targets[1], *spec));
+    for (target, spec) in listed.iter().map(|spec| (&targets[0], *spec)).chain(planned) {
         for (place, request) in all_requests(spec, target, target).into_iter().enumerate() {
             let build = |path: &Target, body: &Target| all_requests(spec, path, body).swap_remove(place);
             faults.extend(intrude(&board, OJAS, target, |named| build(named, named)).await);
@@ -207,6 +214,40 @@ async fn each_operation_reaches_a_programme_only_for_its_manager_and_a_group_onl
         }
     }
     assert!(faults.is_empty(), "{}", faults.join("\n\n"));
+    board.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_trainer_gives_her_batch_more_time_marks_its_essays_and_shows_the_marks_but_no_answers() {
+    let mut board = Board::with_paper(PAPER).await;
+    let test = Box::pin(open_round(&mut board, ESSAY)).await.test;
+    let at = |rest: &str| format!("sittings/{}/{rest}", test.sitting);
+    let change = async |change| {
+        let body = json!({ "change": change, "reason": "A power cut" });
+        board.post(TARA, &at("changes"), body).await
+    };
+    refused(change(json!({ "kind": "cancel" })).await, "a trainer cannot");
+    let longer = change(json!({ "kind": "more-time", "seconds": 600 })).await;
+    assert_eq!(longer.unwrap()["done"], true);
+    board.sit_for(&test, Stage::Essays).await;
+    board.close_test(&test).await;
+    for _ in &test.people {
+        let script = &board.get(TARA, &at("scripts/1/next?marker=tara")).await.unwrap()[0];
+        let mark = json!({ "ticket": script["ticket"], "marks": "7", "max": "10", "revision": 0 });
+        board
+            .post(TARA, &at("scripts/1/mark?marker=tara"), mark)
+            .await
+            .unwrap();
+    }
+    let shown = test.path("shown-marks");
+    refused(board.post(TARA, &shown, json!({})).await, "a trainer cannot");
+    board
+        .post(TARA, &shown, json!({ "marks_only": true }))
+        .await
+        .unwrap();
+    let marks = board.get(TARA, &shown).await.unwrap();
+    assert_eq!([&marks["is_current"], &marks["are_answers_shown"]], [true, false]);
+    assert!(board.audit().contains("trainer tara (fln)"));
     board.stop().await;
 }
 

@@ -191,7 +191,7 @@ impl Board {
         target
     }
 
-    async fn sit_for(&self, test: &Held, stage: Stage) {
+    pub(super) async fn sit_for(&self, test: &Held, stage: Stage) {
         for (id, given) in test.people.iter().zip([RIGHT, WRONG]) {
             let mut events = vec![self.started(test.sitting)];
             if stage == Stage::Essays {

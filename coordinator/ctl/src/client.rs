@@ -78,6 +78,12 @@ impl Client {
         self.lock().clone()
     }
 
+    /// Returns the address of a console: that of the first main server which has not failed to answer.
+    pub(super) fn console(&self) -> Option<Url> {
+        let silent = self.discovery().silent;
+        self.urls.iter().find(|url| !silent.contains(url)).cloned()
+    }
+
     fn lock(&self) -> MutexGuard<'_, Discovery> {
         self.discovery.lock().unwrap_or_else(PoisonError::into_inner)
     }

@@ -74,6 +74,8 @@ pub(crate) struct Caches {
     pub(crate) exams: Cache<ExamId, ExamDetail>,
     /// Whether a closed test of a round has a question whose keys disagree.
     pub(crate) disagreeing_keys: Cache<ExamId, bool>,
+    /// Whether all essays of a round's test are marked.
+    pub(crate) marked_tests: Mutex<BTreeMap<MarkedTest, bool>>,
     /// Used only for sittings by batch. For an exam, the state has an index of the halls.
     pub(crate) hall_rolls: Cache<SittingId, Vec<HallRoll>>,
     pub(crate) warnings: Cache<ScoreSetKey, Vec<ScoreWarning>>,
@@ -114,6 +116,9 @@ pub(crate) struct Caches {
 
 /// A cached value's version, which never decreases. All callers of one cache must get it from the same function.
 type Version = (u64, u64);
+
+/// A test, the time of its last closing, and the number of its marked essays.
+type MarkedTest = (ExamId, Option<Instant>, usize);
 type Entry<V> = Arc<tokio::sync::Mutex<Option<(Version, Arc<V>)>>>;
 
 pub(crate) struct Cache<K, V>(Mutex<BTreeMap<K, Entry<V>>>);

@@ -323,6 +323,9 @@ pub struct TestRow {
     /// The round of a programme that it belongs to, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub round: Option<RoundName>,
+    /// The trainer and the batch of a round's test, in words.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub group: Option<String>,
 }
 
 /// A test, in the forms of the ordinary lists.

@@ -164,8 +164,10 @@ pub enum NeedKind {
     Keys,
     /// Marks are held back until somebody decides.
     HeldMarks,
-    /// The test has essays, and its marks are not shown.
+    /// The test has essays to be marked.
     Essays,
+    /// The test's essays are marked, and its marks are not shown.
+    Marked,
     /// There is no portal on which marks could be shown.
     NoPortal,
     /// The trainer has not activated her account.

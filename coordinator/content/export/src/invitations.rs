@@ -28,14 +28,13 @@ pub fn csv(invitations: &[NodeInvitation]) -> Result<Vec<u8>, Error> {
 /// Returns one row for each trainer. `link` gives the address of the console's form with her invitation filled in.
 pub fn of_trainers(
     all: &[TrainerInvitation],
-    link: Option<&dyn Fn(&TrainerInvitation) -> String>,
+    link: impl Fn(&TrainerInvitation) -> String,
 ) -> Result<Vec<u8>, Error> {
-    let mut header = ["Name", "Districts", "Invitation"].map(String::from).to_vec();
-    header.extend(link.map(|_| "Link".to_owned()));
+    let header = ["Name", "Districts", "Invitation", "Link"];
+    let header = header.map(String::from).to_vec();
     let rows = all.iter().map(|one| {
-        let mut cells = vec![one.name.clone(), one.districts.join(", "), one.code.0.clone()];
-        cells.extend(link.map(|link| link(one)));
-        cells
+        let districts = one.districts.join(", ");
+        vec![one.name.clone(), districts, one.code.0.clone(), link(one)]
     });
     Ok(spreadsheet::rows([header].into_iter().chain(rows))?)
 }

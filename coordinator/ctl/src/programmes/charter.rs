@@ -4,7 +4,9 @@ use std::path::Path;
 
 use ops_api::{
     Decided, Operation,
-    programmes::charter::{GetProgramme, InviteTrainers, ListProgrammes, ProgrammeRow, SettleSlips},
+    programmes::charter::{
+        GetProgramme, InviteTrainers, ListProgrammes, ProgrammeRow, SettleSlips, TrainerInvitation,
+    },
 };
 use papers::plural::counted;
 
@@ -106,8 +108,16 @@ pub(super) async fn invitations(
     output: &Output,
 ) -> Result<(), Failure> {
     let all = client.call(InviteTrainers { programme }).await?;
+    let link = |one: &TrainerInvitation| {
+        client.console().map_or_default(|mut url| {
+            url.set_path("activate");
+            let pairs = [("account", &one.name), ("invitation", &one.code.0)];
+            url.query_pairs_mut().extend_pairs(pairs);
+            url.to_string()
+        })
+    };
     let file =
-        export::invitations::of_trainers(&all, None).map_err(|error| Failure::Other(error.to_string()))?;
+        export::invitations::of_trainers(&all, link).map_err(|error| Failure::Other(error.to_string()))?;
     files::create_new(out, &file, "; name a new file")?;
     output.show(&all.len(), |count| {
         format!(

@@ -250,6 +250,9 @@ fn denied(caller: &Caller, permission: Permission) -> ServiceError {
         Caller::Acting(_) => ServiceError::forbidden(
             "a programme's list and rounds decide who sits its tests; import the list again, or plan or repeat a round",
         ),
+        Caller::Examiner(..) if permission == Permission::Marking => ServiceError::forbidden(format!(
+            "this needs the role {needed}; an examiner or trainer marks in the console, under Marking on the test's page"
+        )),
         Caller::Examiner(_, Profile { name, .. }) => ServiceError::forbidden(format!(
             "this needs the role {needed}, and {name} is an examiner, who runs only her own tests"
         )),

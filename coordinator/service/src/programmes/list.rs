@@ -110,6 +110,10 @@ impl Plan {
         service
             .centre
             .read(|state| state.check_list_changes(programme, rows.iter()))?;
+        let staying = service
+            .centre
+            .read(|state| warnings::staying(state, programme, &rows, service.now()));
+        reply.notes.splice(..0, staying);
 
         let count = rows.len() as u32;
         let mut hashed = codec::encode(&(programme, revision)).map_err(ServiceError::fault)?;

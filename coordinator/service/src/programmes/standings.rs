@@ -16,6 +16,8 @@ pub(crate) struct InRound {
     pub(crate) round: RoundId,
     pub(crate) exam: ExamId,
     pub(crate) standing: Standing,
+    /// A repeat whose marks are still to come, and may be better.
+    pub(crate) awaited: Option<RoundId>,
 }
 
 impl Standing {
@@ -66,19 +68,19 @@ pub(crate) fn best_in(
             }
         });
         for (id, standing) in own {
-            if all
-                .get(&id)
-                .is_none_or(|held| held.standing.rank(standing).is_lt())
-            {
-                all.insert(
-                    id,
-                    InRound {
-                        round,
-                        exam,
-                        standing,
-                    },
-                );
+            let new = InRound {
+                round,
+                exam,
+                standing,
+                awaited: None,
+            };
+            let held = all.entry(id).or_insert(new);
+            let is_awaited = round.repeat > 0 && matches!(standing, Standing::Awaited | Standing::HeldBack);
+            let awaited = held.awaited.or(is_awaited.then_some(round));
+            if held.standing.rank(standing).is_lt() {
+                *held = new;
             }
+            held.awaited = awaited;
         }
     }
     Ok(all)

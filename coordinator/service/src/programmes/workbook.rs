@@ -169,7 +169,10 @@ fn remark(own: InRound) -> String {
     };
     let repeat = (own.round.repeat > 0).then(|| format!("in repeat {}", own.round));
     let both: Vec<_> = status.into_iter().chain(repeat.as_deref()).collect();
-    both.join(" ")
+    match own.awaited.filter(|_| status.is_none()) {
+        Some(repeat) => format!("may rise, awaited in repeat {repeat}"),
+        None => both.join(" "),
+    }
 }
 
 impl Person {

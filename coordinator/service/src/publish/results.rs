@@ -44,6 +44,7 @@ pub(crate) use self::{
     marks_only::{complete_at, write_marks_file},
     order_list::orders_of_candidate,
     orders::preview as preview_order,
+    progress::is_fully_marked,
     publications::{
         portal_file::write_portal_file,
         publish::{preview_of_draft, require_current},

@@ -117,7 +117,7 @@ pub(crate) async fn invite(cx: Context) -> PageResult {
         let (account, code) = (one.name.percent_encoded(), &one.code.0);
         format!("{origin}/activate?account={account}&invitation={code}")
     };
-    let file = export::invitations::of_trainers(&all, Some(&link)).map_err(ServiceError::fault)?;
+    let file = export::invitations::of_trainers(&all, link).map_err(ServiceError::fault)?;
     Reply::fragment(&InvitationsFile {
         name,
         count: all.len(),

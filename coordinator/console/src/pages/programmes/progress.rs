@@ -194,6 +194,7 @@ fn need(kind: impl std::borrow::Borrow<NeedKind>) -> (&'static str, Text) {
         NeedKind::Keys => ("act", t("progress.need_keys")),
         NeedKind::HeldMarks => ("act", t("progress.need_decision")),
         NeedKind::Essays => ("look", t("progress.need_essays")),
+        NeedKind::Marked => ("look", t("progress.need_showing")),
         NeedKind::NoPortal => ("look", t("progress.need_portal")),
         NeedKind::NotActivated => ("look", t("progress.need_activation")),
     }

@@ -2,13 +2,16 @@
 
 mod view;
 
-use std::path::PathBuf;
+use std::{collections::BTreeMap, path::PathBuf};
 
 use import::{KeepOrder, format::Format};
-use ops_api::prepare::{
-    paper_file,
-    papers::ImportPaper,
-    test_banks::{BankSaved, GetBank, ListBanks, SaveBank, UnshareBank},
+use ops_api::{
+    prepare::{
+        paper_file,
+        papers::ImportPaper,
+        test_banks::{BankSaved, GetBank, ListBanks, SaveBank, UnshareBank},
+    },
+    programmes::charter::{Duty, ListProgrammes},
 };
 use papers::plural::counted;
 
@@ -113,14 +116,26 @@ pub(super) async fn run(command: BankCommand, client: &Client, output: &Output) 
                 .await?;
             output.show(&decided, summary)
         }
-        BankCommand::Banks { bank: None } => output
-            .show(&client.call(ListBanks { programme: None }).await?, |all| {
-                view::banks(all)
-            }),
+        BankCommand::Banks { bank: None } => list(client, output).await,
         BankCommand::Banks { bank: Some(bank) } => {
             output.show(&client.call(GetBank { bank }).await?, view::questions)
         }
     }
+}
+
+/// Lists the caller's banks, and then those of each programme that she manages.
+async fn list(client: &Client, output: &Output) -> Result<(), Failure> {
+    let mut all = client.call(ListBanks { programme: None }).await?;
+    let (programmes, mut owners) = (client.call(ListProgrammes {}).await?, BTreeMap::new());
+    for own in programmes.iter().filter(|one| one.duty == Some(Duty::Manager)) {
+        let programme = Some(own.name.clone());
+        let banks = client.call(ListBanks { programme }).await?;
+        for bank in banks.into_iter().filter(|bank| !bank.is_shared) {
+            owners.insert(bank.bank, own.name.as_str());
+            all.push(bank);
+        }
+    }
+    output.show(&all, |all| view::banks(all, &owners))
 }
 
 fn request(options: &FileOptions) -> Result<SaveBank, Failure> {

@@ -28,6 +28,11 @@ pub(super) fn round_of(state: &State, exam: ExamId) -> Option<(RoundId, String)>
     Some((id, state.round(state.test(exam)?.owner, id)?.title.clone()))
 }
 
+/// Whether `exam` is a round's test that was cancelled and has no marks.
+fn is_called_off(state: &State, exam: ExamId) -> bool {
+    state.round_terms(exam).is_some_and(|terms| terms.is_cancelled()) && state.opened_papers(exam).is_empty()
+}
+
 impl Draft {
     /// Adds the other tests to `preview`, and the other papers of the ruling's own test, such as its make-up.
     pub(in crate::mark) fn describe(
@@ -40,6 +45,9 @@ impl Draft {
             .read(|state| state.closed_test_of(self.ruling.paper));
         let (mut counted, mut rounds) = (0, BTreeMap::<_, Vec<_>>::new());
         for &exam in &self.tests {
+            if service.centre.read(|state| is_called_off(state, exam)) {
+                continue;
+            }
             if let Some(round) = service
                 .centre
                 .read(|state| round_of(state, exam))

@@ -136,6 +136,10 @@ impl Handler for ListSlips {
                 if code.is_some() || (one.application.is_empty() && ids.len() <= SLIPS_MAX) {
                     let sitting = state.sitting_of(exam.id(), one);
                     let listed = state.list_row(exam.id(), id).cloned().unwrap_or_default();
+                    // A programme's slip outlasts the test, which keeps the name under which it was sat.
+                    let member = state
+                        .programme_of(exam.id())
+                        .and_then(|own| state.member(own, id));
                     slips.push(Slip {
                         id: listed.id,
                         columns: listed.columns,
@@ -146,7 +150,7 @@ impl Handler for ListSlips {
                         hall: [one.seat.hall.centre.clone(), one.seat.hall.name.clone()],
                         extra_permille: one.extra_permille,
                         number: id,
-                        name: one.name.clone(),
+                        name: member.map_or(&one.name, |member| &member.name).clone(),
                         roll: one.roll.clone(),
                         access_code: code.map(Secret),
                         address: address(state, &exam, id, one).unwrap_or_default(),

@@ -170,6 +170,11 @@ fn whole_row(state: &State, (exam, test): (&Exam, &Test), brief: TestRow, now: I
             .map_or(0, |held| held.all().len() as u64),
         waits_for_examiner: endings::waits_for_examiner(state, exam.id(), now),
         has_exposed_slips: state.has_exposed_slips(exam.id()),
+        group: state.round_test(exam.id()).map(|place| {
+            let batch = brief.batches.first().map(|one| one.title.clone());
+            let parts = place.group.trainer.iter().map(name).chain(batch);
+            parts.collect::<Vec<_>>().join(", ")
+        }),
         ..brief
     }
 }

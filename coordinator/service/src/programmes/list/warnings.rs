@@ -4,8 +4,12 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 
 use ops_api::programmes::list::ListChanges;
 use papers::plural::counted;
-use protocol::wording::first_few;
-use state::programme_lists::{Member, StagedMember};
+use protocol::{ids::CandidateId, time::Instant, wording::first_few};
+use state::{
+    State,
+    examiners::ExaminerId,
+    programme_lists::{Member, StagedMember},
+};
 
 use super::export::Names;
 
@@ -62,6 +66,34 @@ pub(super) fn about(found: &ListChanges, changes: &[Change<'_>], names: &Names) 
         ),
     ];
     all.into_iter().flatten().collect()
+}
+
+/// Names the people whom `rows` move or remove, but who stay in a test that has opened and is not closed.
+pub(super) fn staying(
+    state: &State,
+    programme: ExaminerId,
+    rows: &[StagedMember],
+    now: Instant,
+) -> Option<String> {
+    let open = state
+        .rounds(programme)
+        .flat_map(|(round, _)| state.tests_of_round(programme, round))
+        .filter(|exam| state.editions(*exam).next().is_none() && state.has_opened(*exam, now));
+    let people = open.flat_map(|exam| {
+        let all = state.registered_after(exam, CandidateId(0));
+        all.filter(move |id| !state.has_left_test(exam, *id))
+    });
+    let people: BTreeSet<_> = people.collect();
+    let names = rows.iter().filter_map(|new| {
+        let (id, old) = state.member_with_id(programme, &new.member.row.id)?;
+        let leaves = new.member.is_removed || old.group != new.member.group || !new.new_trainer.is_empty();
+        (leaves && people.contains(&id)).then(|| old.name.clone())
+    });
+    naming(
+        "These people stay in a test that has opened",
+        names,
+        "They sit that round with their old group, and get no other test in it.",
+    )
 }
 
 fn naming(what: &str, cases: impl Iterator<Item = String>, advice: &str) -> Option<String> {

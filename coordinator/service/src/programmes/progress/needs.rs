@@ -1,22 +1,32 @@
 //! Sums up what a round's tests need, with one entry for each kind however many tests have it.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::PoisonError,
+};
 
 use daemon::Clock as _;
 use ops_api::programmes::progress::{Need, NeedKind, RoundStage};
 use papers::plural::counted;
-use protocol::{exam::ExamId, wording::first_few};
-use state::State;
+use protocol::{exam::ExamId, ids::ItemNo, wording::first_few};
+use state::{ScriptId, State};
 
 use super::test_progress::{OVERDUE_AFTER_MS, TestProgress};
 use crate::{
     Service, blocking,
     close::endings,
     prepare::{questions::disagreements, venues::names::some_of},
+    publish::results,
 };
 
 /// How long a search for disagreeing keys is reused, and how long after a closing the first is made.
 const KEYS_SEARCHED_EVERY_MS: u64 = 60_000;
+
+/// How many answers of [`is_marked`] are cached.
+const MARKED_TESTS_MAX: usize = 50_000;
+
+/// In how many tests without any mark one request looks whether all essays are blank. Later requests look in the rest.
+const UNMARKED_COMPUTED_MAX: usize = 10;
 
 /// Spares a district whose line is cut the further need that its later tests are not connected.
 pub(super) fn report_cut_lines_once(tests: &mut [TestProgress]) {
@@ -35,7 +45,7 @@ pub(super) async fn explain_unshown(service: &Service, tests: &mut [TestProgress
     let has_portal = service
         .centre
         .read(|state| !state.portal_board().portals.is_empty());
-    let (mut essays, mut keys) = (BTreeMap::new(), BTreeMap::new());
+    let (mut essays, mut keys, mut room) = (BTreeMap::new(), BTreeMap::new(), UNMARKED_COMPUTED_MAX);
     for test in tests.iter_mut().filter(|one| one.row.stage == RoundStage::Closed) {
         let (exam, closed_ms) = (
             ExamId::of(&test.row.test),
@@ -57,14 +67,45 @@ pub(super) async fn explain_unshown(service: &Service, tests: &mut [TestProgress
         }
         let need = match () {
             () if keys.get(&test.slot) == Some(&true) => NeedKind::Keys,
-            () if has_essays => NeedKind::Essays,
+            () if has_essays && !is_marked(service, test, &mut room).await => NeedKind::Essays,
             () if !has_portal => NeedKind::NoPortal,
+            () if has_essays => NeedKind::Marked,
             () if closed_ms > OVERDUE_AFTER_MS => NeedKind::Waiting,
             () => continue,
         };
         test.row.needs.push(need);
         test.row.needs.sort_unstable();
     }
+}
+
+/// Whether all essays of a closed test are marked. Its result is computed only after a new mark or a new closing.
+/// `room` is what is left of [`UNMARKED_COMPUTED_MAX`].
+async fn is_marked(service: &Service, test: &TestProgress, room: &mut usize) -> bool {
+    let (exam, sitting) = (ExamId::of(&test.row.test), test.row.sitting);
+    let marks = service
+        .centre
+        .read(|state| state.marked_scripts_from(sitting, ItemNo(0), ScriptId(0)).count());
+    let (key, cache) = ((exam, test.closed_at, marks), &service.caches.marked_tests);
+    let lock = || cache.lock().unwrap_or_else(PoisonError::into_inner);
+    if let Some(known) = lock().get(&key) {
+        return *known;
+    }
+    if marks == 0 {
+        let Some(rest) = room.checked_sub(1) else {
+            return false;
+        };
+        *room = rest;
+    }
+    let worker = service.clone();
+    let Ok(Ok(found)) = blocking::run(move || results::is_fully_marked(&worker, exam)).await else {
+        return false;
+    };
+    let mut all = lock();
+    if all.len() >= MARKED_TESTS_MAX {
+        all.clear();
+    }
+    all.insert(key, found);
+    found
 }
 
 /// A search that fails finds nothing. The test then counts as waiting, and its own page reports the error.
@@ -147,6 +188,7 @@ fn text(state: &State, kind: NeedKind, problems: &[String], own: &[&TestProgress
             )
         }
         NeedKind::Essays => format!("The marks of {tests} wait for essays."),
+        NeedKind::Marked => format!("No essay of {tests} is left to mark, but the marks are not shown."),
         NeedKind::NoPortal => format!("There is no portal that could show the marks of {tests}."),
         NeedKind::NotActivated => {
             let trainers = names(|one| &one.row.trainer);
@@ -166,11 +208,12 @@ fn remedy(kind: NeedKind) -> (&'static str, &'static str) {
         NeedKind::BoardsDay => ("manager", "Move the round to another day."),
         NeedKind::NotConnected => (
             "engineer",
-            "Have the exam servers switched on and connected, so that they get the tests and their last changes.",
+            "Have the exam servers switched on and connected. A test cannot start without a line, because its paper is unlocked only then.",
         ),
         NeedKind::CutLine => (
             "engineer",
-            "Ask the district whether people are sitting. A test goes on without a line, and closes once its answers have arrived.",
+            "Ask the district whether people are sitting. A test that opened before the cut goes on, and closes once its answers have arrived. \
+             Later tests cannot start without the line or a bundle made after their opening. Move them in time, or else use Start late or Hold again.",
         ),
         NeedKind::Undelivered => (
             "engineer",
@@ -182,7 +225,11 @@ fn remedy(kind: NeedKind) -> (&'static str, &'static str) {
             "Choose the right key among the programme's corrections.",
         ),
         NeedKind::HeldMarks => ("manager", "Decide in each test whether the late answers count."),
-        NeedKind::Essays => ("trainer", "Mark the essays, and then show the marks."),
+        NeedKind::Essays => (
+            "trainer",
+            "Mark the essays in the console, and then show the marks.",
+        ),
+        NeedKind::Marked => ("trainer", "Open each test's marks in the console, and show them."),
         NeedKind::NoPortal => ("officer", "Add a portal. The marks then follow."),
         NeedKind::NotActivated => (
             "manager",

@@ -20,7 +20,7 @@ use state::{
 
 use super::{Key, placement, preview, times};
 use crate::{
-    Caller, Service, ServiceError,
+    Caller, Remedy, Service, ServiceError,
     machines::districts,
     prepare::class_tests::{file::QuestionFile, questions::Questions},
 };
@@ -226,11 +226,20 @@ impl Request {
                 drawn.sources.iter().map(ToString::to_string).collect()
             }
         };
-        match Questions::from_papers(state, caller, &names, draw)? {
+        let found = Questions::from_papers(state, caller, &names, draw);
+        match found.map_err(point_to_banks)? {
             (Questions::Missing(why), _) => Err(ServiceError::bad_request(why)),
             (questions, title) => Ok((questions, format!("{how} “{title}”"))),
         }
     }
+}
+
+/// A manager's list of papers has none of the programme's.
+fn point_to_banks(mut error: ServiceError) -> ServiceError {
+    if error.remedy.take_if(|one| *one == Remedy::ListPapers).is_some() {
+        error.message.push_str("; choose one from the list of banks");
+    }
+    error
 }
 
 /// Returns for each slot the paper of the earlier round's slot with its name, or else of those slots in turn.

@@ -5,6 +5,7 @@ use ops_api::publish::{
     portal::{GetSchedule, ScheduledPublication},
     results::{GetResultProgress, ResultProgress, ResultStep},
 };
+use protocol::exam::ExamId;
 
 use super::{handler::on_exam, publications::publish::unfinished, revision, view::View};
 use crate::{Caller, Handler, Service, ServiceError};
@@ -58,4 +59,10 @@ impl Handler for GetResultProgress {
         })
         .await
     }
+}
+
+/// Whether a closed exam has no essay left to mark and no answer under review. Blocks the thread.
+pub(crate) fn is_fully_marked(service: &Service, exam: ExamId) -> Result<bool, ServiceError> {
+    let view = View::of(service, exam, None)?;
+    Ok(view.results.undecided().next().is_none())
 }

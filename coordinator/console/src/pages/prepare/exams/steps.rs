@@ -160,6 +160,10 @@ impl Steps<'_> {
         self.is_examiners() || (closes_itself && self.is_short())
     }
 
+    fn group(&self) -> Option<&str> {
+        self.test.as_ref()?.group.as_deref()
+    }
+
     fn is_of_round(&self) -> bool {
         self.test.as_ref().is_some_and(|test| test.round.is_some())
     }

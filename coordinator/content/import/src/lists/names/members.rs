@@ -156,7 +156,9 @@ impl Members {
                 |place: &usize| row.cell(*place).is_empty() && row.faults.iter().all(|(own, _)| own != place);
             let (lacks_id, lacks_name) = (is_blank(&columns.id), columns.names.iter().all(is_blank));
             // Somebody with an ID and a name is no total, even if their school is called `Grand Road`.
-            if (lacks_id && lacks_name) || ((lacks_id || lacks_name) && columns.is_total(row)) {
+            let is_count = |place: &usize| row.cell(*place).starts_with(char::is_numeric);
+            let is_nobody = lacks_id || lacks_name || columns.names.iter().any(is_count);
+            if (lacks_id && lacks_name) || (is_nobody && columns.is_total(row)) {
                 continue;
             }
             if row.check(&mut sheet.errors, |place| columns.header_at(place)) {

@@ -1,5 +1,7 @@
 //! Prints the banks for tests, a bank's questions, and what a file changes.
 
+use std::collections::BTreeMap;
+
 use ops_api::prepare::test_banks::{BankContent, BankQuestion, BankRow, BankSaved, LeftOut};
 use papers::plural::counted;
 
@@ -8,13 +10,18 @@ use crate::{output::table, prepare::release::summary};
 /// The most characters of a question that a table shows.
 const TEXT_CHARS_MAX: usize = 60;
 
-pub(super) fn banks(all: &[BankRow]) -> String {
+/// `programmes` has the short name of the programme that owns a bank, by the bank's number.
+pub(super) fn banks(all: &[BankRow], programmes: &BTreeMap<Option<u32>, &str>) -> String {
     let row = |bank: &BankRow| {
         let whose = match &bank.request {
             Some(request) => format!("waits as request {request}"),
             None if bank.is_shared => "shared".to_owned(),
             None if bank.is_secret => "the board's".to_owned(),
-            None => "your own".to_owned(),
+            None => programmes
+                .get(&bank.bank)
+                .copied()
+                .unwrap_or("your own")
+                .to_owned(),
         };
         vec![
             bank.bank.map_or_default(|number| number.to_string()),

@@ -107,8 +107,22 @@ async fn a_round_counts_its_people_and_silence_is_never_absence() {
     let listed = board.get(MEERA, "programmes/fln/rounds").await.unwrap();
     assert_eq!(listed["rounds"][0]["counts"], round["counts"]);
     every_view_shows_it(&stage, &vinas).await;
+    marked_essays_are_no_longer_needed(board, &umeshs).await;
     drop(mumbai);
     stage.board.stop().await;
+}
+
+async fn marked_essays_are_no_longer_needed(board: &Board, test: &Value) {
+    let scripts = format!("sittings/{}/scripts/1", test["sitting"]);
+    let next = format!("{scripts}/next?marker={MEERA}");
+    let script = &board.get(MEERA, &next).await.unwrap()[0];
+    let mark = json!({ "ticket": script["ticket"], "marks": "7", "max": script["max"], "revision": script["revision"] });
+    let give = format!("{scripts}/mark?marker={MEERA}");
+    board.post(MEERA, &give, mark).await.unwrap();
+    let round = board.get(MEERA, ROUND).await.unwrap();
+    let needs = test_of(&round, 0, 1)["needs"].to_string();
+    assert!(!needs.contains("essays"), "{needs}");
+    assert_eq!(test_of(&round, 0, 0)["needs"][0], "essays");
 }
 
 /// Reads a round with a cut line and essays through its filters, the console and the command line.
@@ -140,6 +154,7 @@ async fn every_view_shows_it(stage: &Stage, vinas: &Value) {
     stage.page(("asha", "tests"), "tests", "4 tests").await;
     let test = format!("exams/{}", vinas["test"].as_str().unwrap());
     stage.page((MEERA, &test), "test", "Round 1: Reading").await;
+    stage.page((MEERA, &test), "test", "vina, Morning").await;
     for command in ["list fln", "show fln 1", "slips fln 1 --district pune"] {
         let words: Vec<_> = ["round"].into_iter().chain(command.split(' ')).collect();
         assert_eq!(board.cluster.ctl(&words).await, 0, "{command}");

@@ -38,7 +38,7 @@ fn a_list_is_read_as_offices_head_it() {
             "7|Asha||Tara|B 8|Ravi||Tara|B",
         ),
         (
-            "ID,Name,School\n1,Asha,Grand Road\n,Ravi,Grand Road\nTotal,,2",
+            "ID,Name,School\n1,Asha,Grand Road\n,Ravi,Grand Road\nTotal,,2\nTotal,2,",
             "1|Asha||||Grand Road 3 ID",
         ),
         (

@@ -53,6 +53,10 @@ async fn the_list_reaches_planned_tests_but_takes_nobody_out_of_one_that_has_ope
     // Dev may have begun behind a cut line. Ela's batch loses its only member, and Gita's is new.
     let list = "a,Anil B. Apte,pune,vina,Y,\nb,Bina B. Bhat,mumbai,tara,Morning,30\nc,Chitra Chavan,pune,umesh,Evening,\n\
         f,Faiz Faruqi,mumbai,tara,Morning,\ng,Gita Gore,mumbai,tara,Evening,\n";
+    let file = format!("{}{list}", super::HEADER);
+    let preview = board.send(MEERA, "programmes/fln/list", &file).await.unwrap();
+    let note = preview["notes"][0].as_str().unwrap();
+    assert!(note.contains("has opened: Anil Apte") && note.contains("Dev Desai") && !note.contains("Chitra"));
     board.give_list(list).await;
     assert_eq!(board.groups(), ["c", "g", "open abf", "open d"]);
     let held = |id| {
@@ -64,6 +68,9 @@ async fn the_list_reaches_planned_tests_but_takes_nobody_out_of_one_that_has_ope
         [held("a"), held("b")],
         [("Anil Apte".into(), 0), ("Bina B. Bhat".into(), 500)]
     );
+    let name = board.read(|state| state.exam(morning).unwrap().name.clone());
+    let slips = board.get(MEERA, &format!("exams/{name}/slips")).await.unwrap();
+    assert!(slips.to_string().contains("Anil B. Apte"));
     let centre = board.cluster.running.centre();
     for (command, words) in [
         (RoundCommand::TakeOut(morning, vec![anil]), "stays in it"),

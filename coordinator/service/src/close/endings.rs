@@ -133,7 +133,7 @@ async fn after_closing(
             automatic::owner(state, exam).is_some() && automatic::next_step(state, exam, now).is_some();
         (has_step, patience::for_examiner(state, exam))
     });
-    let is_automatic = would_show && doubts.is_empty() && !automatic::has_essays(service, exam);
+    let is_automatic = would_show && doubts.is_empty() && !has_essays(service, exam);
     waits.extend(doubts.into_iter().filter(|_| would_show));
     let next = if is_automatic && !shown.blockers.is_empty() {
         "No marks are shown until you have settled what the test waits for."

@@ -173,7 +173,10 @@ fn row(state: &State, caller: &Caller, id: ExaminerId) -> Option<ProgrammeRow> {
         } else {
             0
         },
-        rounds: state.rounds(id).filter(|(_, round)| !round.is_cancelled).count() as u32,
+        rounds: state
+            .rounds(id)
+            .filter(|(round, _)| super::rounds::takes_place(state, (id, *round)))
+            .count() as u32,
         unearned_certificates: (state.programme_certificates(id).filter(|_| sees_staff))
             .map_or(0, |all| all.unearned),
         leavers: leavers

@@ -213,9 +213,10 @@ fn row(
 
 fn stage(round: &Round, tests: &[TestProgress]) -> RoundStage {
     let has = |stage| tests.iter().any(|one| one.row.stage == stage);
+    let has_not_opened = tests.iter().all(|one| one.row.stage == RoundStage::Planned);
     match () {
-        () if round.is_cancelled => RoundStage::Cancelled,
-        () if tests.iter().all(|one| one.row.stage == RoundStage::Planned) => RoundStage::Planned,
+        () if has_not_opened && round.is_cancelled => RoundStage::Cancelled,
+        () if has_not_opened => RoundStage::Planned,
         () if has(RoundStage::Planned) || has(RoundStage::UnderWay) => RoundStage::UnderWay,
         () if has(RoundStage::Over) => RoundStage::Over,
         () if has(RoundStage::Closed) => RoundStage::Closed,

@@ -67,3 +67,15 @@ async fn propose(service: &Service, caller: &Caller, command: RoundCommand) -> R
     let command = Command::Subject(SubjectCommand::Rounds(command));
     service.propose(caller, command).await.map(drop)
 }
+
+/// Whether a round is not cancelled, or was cancelled only after the key of one of its tests was released.
+pub(super) fn takes_place(state: &State, (programme, id): Key) -> bool {
+    let goes_on = |exam| {
+        let terms = state.round_terms(exam);
+        terms.is_some_and(|terms| !terms.is_cancelled() && state.is_released(terms.planned.paper))
+    };
+    state
+        .round(programme, id)
+        .is_some_and(|round| !round.is_cancelled)
+        || state.tests_of_round(programme, id).any(goes_on)
+}

@@ -116,10 +116,9 @@ impl Selection {
     /// Returns the rounds in which a selected test is closed, the newest first. A repeat counts as its round.
     pub(crate) fn rounds_with_marks(&self, state: &State) -> impl Iterator<Item = (RoundId, ReportedExam)> {
         let (programme, mut last) = (self.programme, None);
-        let all = state.rounds(programme).rev().filter(move |(id, round)| {
+        let all = state.rounds(programme).rev().filter(move |(id, _)| {
             let mut tests = state.tests_of_round(programme, *id);
             let is_new = last != Some(id.number)
-                && !round.is_cancelled
                 && tests.any(|exam| self.has_test(state, exam) && state.sheets_root(exam).is_some());
             last = if is_new { Some(id.number) } else { last };
             is_new

@@ -154,8 +154,9 @@ impl Request {
     fn model<'a>(&self, state: &'a State) -> Option<(RoundId, &'a Round)> {
         let (programme, id) = self.key;
         let named = (id.repeat > 0).then(|| id.original()).or(self.same_as);
-        state.rounds(programme).rfind(|(other, round)| {
-            named.map_or(other.repeat == 0 && !round.is_cancelled, |named| named == *other)
+        state.rounds(programme).rfind(|(other, _)| {
+            let is_last = || other.repeat == 0 && super::takes_place(state, (programme, *other));
+            named.map_or_else(is_last, |named| named == *other)
         })
     }
 

@@ -199,6 +199,7 @@ async fn a_repeat_takes_absentees_and_low_marks_with_their_present_groups() {
         (&cancelled["tests"], &cancelled["opened"]),
         (&json!(1), &json!(3))
     );
+    partly_cancelled_round_counts_as_held(&board).await;
     let node = board.logs.lock().unwrap()[0].0.node;
     let until = protocol::time::Instant(Board::now() + 24 * 3_600_000);
     let sitting = protocol::ids::SittingId(board.place_of("1", "a").1);
@@ -238,4 +239,11 @@ async fn a_repeat_takes_absentees_and_low_marks_with_their_present_groups() {
         "nobody needs this repeat; ask again",
     );
     board.stop().await;
+}
+
+async fn partly_cancelled_round_counts_as_held(board: &Board) {
+    let shown = board.get(MEERA, "programmes/fln/rounds/1").await.unwrap();
+    assert_ne!(shown["stage"], "cancelled");
+    let next = board.preview_round("rounds", json!({ "days": [day(3)] })).await;
+    assert_eq!(next.unwrap()["round"], "2");
 }

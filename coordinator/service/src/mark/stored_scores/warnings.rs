@@ -160,7 +160,7 @@ pub(crate) fn of_board(state: &State, id: SittingId) -> Vec<ScoreWarning> {
         }
     }
     let own = state.original_of(id).map_or(id, |original| original.id);
-    for other in state.sittings_in(state.sitting(own).and_then(protocol::sitting::Sitting::exam)) {
+    for other in state.sittings_in(state.sitting(own).and_then(Sitting::exam)) {
         match state.replacement(other.id) {
             Some(Replacement::Resit { original, .. }) if other.id == own => warn(
                 WarningKind::Resit,

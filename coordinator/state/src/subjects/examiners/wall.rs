@@ -114,7 +114,7 @@ impl State {
             match thing {
                 Thing::Exam(exam) => exams.extend([exam]),
                 Thing::Sitting(sitting) => {
-                    exams.extend(self.sitting(sitting).and_then(protocol::sitting::Sitting::exam))
+                    exams.extend(self.sitting(sitting).and_then(protocol::sitting::Sitting::exam));
                 }
                 Thing::Paper(paper) => exams.extend(
                     self.sittings_on(paper)

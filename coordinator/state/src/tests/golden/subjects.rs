@@ -94,29 +94,7 @@ fn subjects_write_their_golden_audit_entries_and_rows() {
         if matches!(golden.commands[0].1, SubjectCommand::ClassLists(_)) {
             crate::class_lists::prepare_golden(&mut state);
         }
-        let mut founding = match golden.commands[0].1 {
-            SubjectCommand::OnePc(_) => Some(being_founded()),
-            SubjectCommand::Examiners(_) => Some(crate::examiners::prepare_golden()),
-            SubjectCommand::TestBanks(_) => Some(with_uploaded_banks()),
-            SubjectCommand::ShownMarks(_) => Some(with_a_test()),
-            SubjectCommand::ProgrammeLists(_) => Some(crate::programmes::with_programme().state),
-            SubjectCommand::Rounds(_) => Some(crate::rounds::prepare_golden()),
-            SubjectCommand::Programmes(_) => Some(crate::programmes::prepare_golden()),
-            SubjectCommand::Completions(_) => Some(crate::completions::prepare_golden()),
-            SubjectCommand::Zone(_) => Some(with_two_officers()),
-            SubjectCommand::OfficerResets(_) => Some(with_announced_resets()),
-            _ => None,
-        };
-        if matches!(golden.commands[0].1, SubjectCommand::HeldMarks(_)) {
-            let state = founding.insert(with_a_test());
-            must_apply(state, Command::FinishUpgrade { level: 13 });
-            crate::held_marks::prepare_golden(state);
-        }
-        if matches!(golden.commands[0].1, SubjectCommand::Rulings(_)) {
-            let state = founding.insert(with_a_test());
-            let upgrade = crate::rulings::prepare_golden(state);
-            must_apply(state, upgrade);
-        }
+        let mut founding = own_state(&golden.commands[0].1);
         let state = founding.as_mut().unwrap_or(&mut state);
         for (_, command, expected) in golden.commands {
             let entry = apply_where_possible(state, command);
@@ -133,6 +111,35 @@ fn subjects_write_their_golden_audit_entries_and_rows() {
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+/// Returns the state for the subject of `first`, if its commands do not run on what the earlier subjects left.
+fn own_state(first: &SubjectCommand) -> Option<State> {
+    Some(match first {
+        SubjectCommand::OnePc(_) => being_founded(),
+        SubjectCommand::Examiners(_) => crate::examiners::prepare_golden(),
+        SubjectCommand::TestBanks(_) => with_uploaded_banks(),
+        SubjectCommand::ShownMarks(_) => with_a_test(),
+        SubjectCommand::ProgrammeLists(_) => crate::programmes::with_programme().state,
+        SubjectCommand::Rounds(_) => crate::rounds::prepare_golden(),
+        SubjectCommand::Programmes(_) => crate::programmes::prepare_golden(),
+        SubjectCommand::Completions(_) => crate::completions::prepare_golden(),
+        SubjectCommand::Zone(_) => with_two_officers(),
+        SubjectCommand::OfficerResets(_) => with_announced_resets(),
+        SubjectCommand::HeldMarks(_) => {
+            let mut state = with_a_test();
+            must_apply(&mut state, Command::FinishUpgrade { level: 13 });
+            crate::held_marks::prepare_golden(&mut state);
+            state
+        }
+        SubjectCommand::Rulings(_) => {
+            let mut state = with_a_test();
+            let upgrade = crate::rulings::prepare_golden(&mut state);
+            must_apply(&mut state, upgrade);
+            state
+        }
+        _ => return None,
+    })
 }
 
 /// Applies a golden command to `state`, or to a state of its own if it needs one.

@@ -39,8 +39,7 @@ const GROUPS: [(&str, &[(&str, &str)]); 6] = [
         ("ca, web", "Renew certificates for machines and browsers"),
         ("log", "Import and inspect the exam servers' logs of answers"),
         ("upgrade", "See all versions; finish an upgrade"),
-        ("clock", "Confirm the time of an installation on one PC"),
-        ("zone", "Show or change the time zone"),
+        ("clock, zone", "Confirm one PC's time; change the time zone"),
         ("capacity", "Estimate machines, lines and cost"),
     ]),
     ("For auditors and observers", &[

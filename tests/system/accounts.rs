@@ -322,8 +322,12 @@ async fn each_role_tries_each_operation(cluster: &Cluster, staff: &Staff<'_>) ->
                 .bearer_auth(person.token()?);
             let status = status_once_available(&request).await?;
             let is_admitted = ![StatusCode::UNAUTHORIZED, StatusCode::FORBIDDEN].contains(&status);
+            let is_allowed = spec.permission.roles().contains(role);
+            // What a programme's managers do alone is refused even to a role that has the permission.
+            let is_managers = spec.name == "AnalyseRound"
+                || (spec.method != Method::Get && spec.has_path_parameter("programme"));
             ensure!(
-                is_admitted == spec.permission.roles().contains(role),
+                is_admitted == is_allowed || (is_allowed && is_managers),
                 "{role}, {}: {status}",
                 spec.name
             );

@@ -105,7 +105,7 @@ fn describe((spec, docs): (Spec, Docs)) -> openapi::Operation {
     } else {
         ""
     };
-    let examiners = if examiners::OPERATIONS.contains(&spec.name) {
+    let examiners = if is_examiners(spec.name) {
         " An examiner may call it, about her own tests."
     } else {
         ""
@@ -152,6 +152,11 @@ fn document() -> String {
     api.document()
 }
 
+/// Whether an examiner may call an operation, for herself or as a trainer.
+fn is_examiners(name: &str) -> bool {
+    examiners::OPERATIONS.contains(&name) || examiners::TRAINERS_OPERATIONS.contains(&name)
+}
+
 #[test]
 fn the_openapi_document_is_up_to_date() {
     generated_docs::assert_file(&Path::new(REFERENCE).join("ops.openapi.json"), &document());
@@ -169,7 +174,7 @@ fn the_table_of_permissions_is_up_to_date() {
             other if other.shows_verdicts() => format!("{}; after the exam", Role::list(other.roles())),
             other => Role::list(other.roles()),
         };
-        let who = if examiners::OPERATIONS.contains(&spec.name) {
+        let who = if is_examiners(spec.name) {
             format!("{who}; examiner")
         } else {
             who

@@ -10,6 +10,7 @@ pub mod class_tests;
 pub(crate) mod concerned;
 pub mod debarments;
 pub(crate) mod electives;
+pub(crate) mod exam_status;
 pub mod exams;
 pub mod namesakes;
 pub mod paper_file;

@@ -2,7 +2,7 @@
 
 use protocol::{
     exam::ExamId,
-    ids::{PaperRef, SittingId},
+    ids::{CandidateId, PaperRef, SittingId},
 };
 use state::{State, exam::Exam, examiners::ExaminerId};
 
@@ -53,6 +53,25 @@ pub(crate) fn acting_programme(state: &State, programme: ExaminerId) -> Option<C
 /// her programme's, and a trainer those that she trains.
 pub(crate) fn reaches(state: &State, caller: &Caller, exam: ExamId) -> bool {
     caller.examiner().is_none() || Listed::new(state, caller).has_exam(exam)
+}
+
+/// Returns whose corrections a caller sees. Officers see those of the tests that one PC's sole officer created.
+pub(crate) fn corrections_owner(
+    caller: &Caller,
+    programme: Option<&str>,
+) -> Result<ExaminerId, ServiceError> {
+    match caller.examiner() {
+        Some(owner) => Ok(owner),
+        None if programme.is_none() => Ok(ExaminerId::OFFICER),
+        None => Err(ServiceError::forbidden(
+            "only a programme's managers see its keys and corrections",
+        )),
+    }
+}
+
+/// Whether a number belongs to an examiner's tests or to a programme, and not to the board or one PC's sole officer.
+pub(crate) fn is_tests_person(state: &State, id: CandidateId) -> bool {
+    state.programme_of_number(id).is_some() || state.is_examiners_exam(state.test_of_number(id))
 }
 
 /// Returns whether the caller's acts wait for a second officer.

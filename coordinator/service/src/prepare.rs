@@ -16,6 +16,7 @@ mod paper_import;
 pub(crate) mod papers;
 pub(crate) mod pools;
 pub(crate) mod questions;
+mod reader;
 pub(crate) mod releases;
 pub(crate) mod repeats;
 pub(crate) mod shifts;

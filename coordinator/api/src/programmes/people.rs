@@ -5,7 +5,7 @@ use results::OutOf;
 use serde::{Deserialize, Serialize};
 
 use super::certificates::CertificateHolder;
-use crate::prepare::candidates::ExamStatus;
+use crate::prepare::exam_status::ExamStatus;
 
 /// The maximum number of tests in a [`Person`].
 pub const PERSON_TESTS_MAX: usize = 150;

@@ -144,7 +144,9 @@ fn of_subject<'a>(state: &State, service: &'a Service, command: &'a SubjectComma
             .warns(crate::prepare::banks::in_words(service, sources, blueprint))
             .needs(crate::prepare::banks::require_enough(service, sources, blueprint)),
         SubjectCommand::Examiners(command) => of_test(state, command),
-        SubjectCommand::Programmes(command) => crate::programmes::charter::declare(state, command),
+        SubjectCommand::Programmes(command) => {
+            crate::programmes::charter::declare(state, command).unwrap_or_else(undeclared)
+        }
         SubjectCommand::TestBanks(command) => Declaration::new(ActKind::Sharing, None)
             .with(|request| request.warning = crate::prepare::test_banks::in_words(state, command)),
         SubjectCommand::ShownMarks(state::shown_marks::ShownMarksCommand::Show(exam, _)) => {
@@ -291,7 +293,7 @@ fn of_countersigned<'a>(state: &State, service: &'a Service, command: &'a Comman
 
 /// Returns a declaration whose precondition always fails. Nobody may approve an act that cannot be shown to them, so a
 /// forgotten declaration fails at the first approval.
-pub(crate) fn undeclared<'a>() -> Declaration<'a> {
+fn undeclared<'a>() -> Declaration<'a> {
     let why = "this version has no declaration of that act, so nobody can approve it here";
     Declaration::new(ActKind::Unknown, None).needs(ready(Err(ServiceError::conflict(why))))
 }

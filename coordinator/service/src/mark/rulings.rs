@@ -178,17 +178,6 @@ fn owner_of(state: &State, caller: &Caller, paper: PaperRef) -> Result<ExaminerI
     })
 }
 
-/// Returns whose corrections a caller sees. Officers see those of the tests that one PC's sole officer created.
-pub(crate) fn reader(caller: &Caller, programme: Option<&str>) -> Result<ExaminerId, ServiceError> {
-    match caller.examiner() {
-        Some(owner) => Ok(owner),
-        None if programme.is_none() => Ok(ExaminerId::OFFICER),
-        None => Err(ServiceError::forbidden(
-            "only a programme's managers see its keys and corrections",
-        )),
-    }
-}
-
 fn progress(state: &State, owner: ExaminerId) -> CorrectionProgress {
     let pass = state.ruling_passes().find(|(of, _)| *of == owner);
     let pass = pass.map_or_default(|(_, pass)| pass);
@@ -202,7 +191,7 @@ fn progress(state: &State, owner: ExaminerId) -> CorrectionProgress {
 
 impl Handler for GetCorrectionProgress {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        let owner = reader(&caller, self.programme.as_deref())?;
+        let owner = lookup::corrections_owner(&caller, self.programme.as_deref())?;
         Ok(service.centre.read(|state| progress(state, owner)))
     }
 }

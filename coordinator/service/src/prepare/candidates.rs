@@ -4,7 +4,6 @@ mod exams;
 mod export;
 mod find;
 mod person;
-pub(crate) mod reader;
 mod search;
 
 use ops_api::prepare::{
@@ -14,7 +13,7 @@ use ops_api::prepare::{
 use protocol::{exam::ExamId, ids::CandidateId, time::Instant};
 use state::{Entrant, Group, Rejection, State, exam::ExamCommand};
 
-use self::reader::{Reader, is_tests_person};
+use super::reader::Reader;
 use crate::{
     Caller, Handler, Service, ServiceError, blocking,
     lookup::{self, known_sitting},
@@ -26,7 +25,7 @@ impl Handler for GetCandidate {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let (id, now, reader) = (self.candidate, service.now(), Reader::new(&caller));
         let is_of_tests = service.centre.read(|state| {
-            let is_of_tests = caller.examiner().is_some() || is_tests_person(state, id);
+            let is_of_tests = caller.examiner().is_some() || lookup::is_tests_person(state, id);
             match found_row(state, &reader, id) {
                 Some(_) => Ok(is_of_tests),
                 None if is_of_tests || state.entrants(id).next().is_none() => {

@@ -22,7 +22,6 @@ use crate::{
     Caller, Handler, Service, ServiceError,
     access::{
         accounts::invitation_expires,
-        acts::undeclared,
         approvals::{self, Declaration},
     },
     blocking, lookup,
@@ -229,10 +228,10 @@ async fn decide(
     approvals::decide(service, caller, Act::Subject(SubjectCommand::Programmes(command))).await
 }
 
-/// Tells the approving officers what they grant.
-pub(crate) fn declare<'a>(state: &State, command: &ProgrammeCommand) -> Declaration<'a> {
+/// Tells the approving officers what they grant. Returns `None` for a command that is no act.
+pub(crate) fn declare<'a>(state: &State, command: &ProgrammeCommand) -> Option<Declaration<'a>> {
     let (ProgrammeCommand::Add(_, charter) | ProgrammeCommand::Change(_, charter)) = command else {
-        return undeclared();
+        return None;
     };
     let mut parts = vec![
         "each manager then acts alone: she keeps the programme's list, makes accounts for its trainers, holds its tests and reads the shared banks"
@@ -250,8 +249,8 @@ pub(crate) fn declare<'a>(state: &State, command: &ProgrammeCommand) -> Declarat
     {
         parts.push("A manager leaves, so the trainers' open invitations must be sent again".into());
     }
-    Declaration::new(ActKind::Programme, None).with(|request| {
+    Some(Declaration::new(ActKind::Programme, None).with(|request| {
         request.warning = Some(parts.join(". "));
         request.invites_managers = charter.invited(state).map(str::to_owned).collect();
-    })
+    }))
 }

@@ -3,9 +3,14 @@
 use std::{cmp::Reverse, collections::BTreeSet};
 
 use ops_api::access::examiners::{ListedRound, RoundName};
-use state::{State, Terms, examiners::ExaminerId, programmes::Duty, rounds::RoundId};
+use protocol::time::Instant;
+use state::{
+    State, Terms,
+    examiners::ExaminerId,
+    programmes::Duty,
+    rounds::{Round, RoundId},
+};
 
-use super::progress::first_start;
 use crate::{Caller, caller::Scope, query::district_name};
 
 /// The most rounds in the list. A programme's own list has the older ones.
@@ -13,6 +18,12 @@ const LISTED_MAX: usize = 10;
 
 /// The most rounds that are searched for tests which the caller may see.
 const SEARCHED_MAX: usize = 50;
+
+/// Returns when a round's first slot opens.
+pub(crate) fn first_start(round: &Round) -> Instant {
+    let starts = round.slots.iter().flat_map(|slot| &slot.opens);
+    starts.min().copied().unwrap_or_default()
+}
 
 /// Returns the newest rounds in which the caller may see a test that takes place.
 pub(crate) fn newest(state: &State, caller: &Caller, scope: &Scope) -> Vec<ListedRound> {

@@ -14,7 +14,7 @@ use ops_api::{
     },
     publish::class_marks::roll_order,
 };
-use protocol::{exam::ExamId, time::Instant};
+use protocol::exam::ExamId;
 use state::{
     State,
     examiners::ExaminerId,
@@ -22,7 +22,10 @@ use state::{
 };
 
 use self::test_progress::{Survey, TestProgress};
-use super::rounds::{self, find};
+use super::{
+    listed_rounds::first_start,
+    rounds::{self, find},
+};
 use crate::{
     Caller, Handler, Service, ServiceError, blocking, exam_day::deliveries::Sessions, lookup,
     machines::heartbeats,
@@ -87,12 +90,6 @@ fn own_tests(
     let trainer = caller.trainer();
     let all = state.tests_of_round(programme, round);
     all.filter(move |exam| trainer.is_none_or(|trainer| state.trains(trainer, *exam)))
-}
-
-/// Returns when a round's first slot opens.
-pub(crate) fn first_start(round: &Round) -> Instant {
-    let starts = round.slots.iter().flat_map(|slot| &slot.opens);
-    starts.min().copied().unwrap_or_default()
 }
 
 fn need_named(name: &str) -> Result<NeedKind, ServiceError> {

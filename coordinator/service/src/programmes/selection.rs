@@ -13,7 +13,6 @@ use state::{
     rounds::{Round, RoundId},
 };
 
-use super::standings::tests_with_repeats;
 use crate::{Caller, ServiceError};
 
 /// The groups of one programme that a caller may see and has asked for.
@@ -164,4 +163,15 @@ impl Selection {
         });
         Ok(chosen.collect())
     }
+}
+
+/// Returns the tests of round `number`, and then those of its repeats.
+pub(crate) fn tests_with_repeats(
+    state: &State,
+    programme: ExaminerId,
+    number: u16,
+) -> Vec<(RoundId, ExamId)> {
+    let own = state.rounds(programme).filter(|(id, _)| id.number == number);
+    own.flat_map(|(id, _)| state.tests_of_round(programme, id).map(move |exam| (id, exam)))
+        .collect()
 }

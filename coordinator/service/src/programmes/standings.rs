@@ -4,8 +4,9 @@
 use std::{cmp::Ordering, collections::BTreeMap};
 
 use protocol::{exam::ExamId, ids::CandidateId};
-use state::{State, examiners::ExaminerId, rounds::RoundId};
+use state::rounds::RoundId;
 
+pub(crate) use super::selection::tests_with_repeats;
 pub(crate) use crate::publish::results::standings::{Source, Standing, in_test, was_missed};
 use crate::{Service, ServiceError, blocking};
 
@@ -35,17 +36,6 @@ impl Standing {
         let product = |total: i64, max: i64| i128::from(total) * i128::from(max.max(1));
         product(own.total.0, theirs.max.0).cmp(&product(theirs.total.0, own.max.0))
     }
-}
-
-/// Returns the tests of round `number`, and then those of its repeats.
-pub(crate) fn tests_with_repeats(
-    state: &State,
-    programme: ExaminerId,
-    number: u16,
-) -> Vec<(RoundId, ExamId)> {
-    let own = state.rounds(programme).filter(|(id, _)| id.number == number);
-    own.flat_map(|(id, _)| state.tests_of_round(programme, id).map(move |exam| (id, exam)))
-        .collect()
 }
 
 /// Returns each person's best standing in these tests. Somebody who was moved between them counts by the one that

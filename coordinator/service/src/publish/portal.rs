@@ -5,6 +5,7 @@
 //! trusted only about its own status.
 
 mod alarms;
+mod completion_file;
 mod completion_sync;
 mod evidence;
 mod evidence_copier;

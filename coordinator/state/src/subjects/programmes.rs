@@ -17,22 +17,19 @@ use serde::{Deserialize, Serialize};
 
 #[cfg(test)]
 pub(crate) use self::golden::{FLN, golden, prepare_golden, with_programme};
-pub(crate) use self::wall::Author;
 pub use self::{
     command::{Charter, ProgrammeCommand, RENEWALS_MAX, SHORT_NAME_BYTES_MAX},
     leavers::Leaver,
     trainers::TRAINERS_MAX,
 };
 use super::examiner_id::ExaminerId;
+pub use super::examiner_id::PROGRAMMES_LEVEL;
 pub use crate::model::actor::Duty;
 use crate::{
     model::rejection::Rejection,
     state::State,
     storage::{any_table::tables, row::Number, table::Table},
 };
-
-/// The cluster's feature level from which there are programmes.
-pub const PROGRAMMES_LEVEL: u16 = 13;
 
 /// What makes an account a programme. The account has its short name and its districts.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

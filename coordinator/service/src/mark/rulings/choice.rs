@@ -13,7 +13,7 @@ use papers::answer_key::question_words;
 use protocol::ids::{ItemNo, PaperRef};
 use state::rulings::Ruling;
 
-use super::{Draft, Source, reader};
+use super::{Draft, Source};
 use crate::{
     Caller, Handler, Service, ServiceError, blocking, lookup,
     prepare::{
@@ -28,7 +28,7 @@ use crate::{
 impl Handler for ListDisagreements {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         blocking::run(move || {
-            let owner = reader(&caller, self.programme.as_deref())?;
+            let owner = lookup::corrections_owner(&caller, self.programme.as_deref())?;
             let mut all = disagreements::of_owner(&service, owner)?;
             // An examiner who has lost a district no longer reads her tests there.
             service.centre.read(|state| {

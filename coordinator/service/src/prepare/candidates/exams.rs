@@ -14,7 +14,7 @@ use protocol::{
 };
 use state::{State, Terms};
 
-use super::reader::is_tests_person;
+use crate::lookup::is_tests_person;
 use crate::query::{halls, shortfalls};
 
 /// How long after a sitting closes an attempt is still offered for reopening. After that the candidates have left the

@@ -8,7 +8,8 @@ use ops_api::prepare::candidate_data::{AuditMention, CandidateData, ExportCandid
 use protocol::{audit::AuditEntry, ids::CandidateId};
 use state::Rejection;
 
-use super::{person, reader::Reader};
+use super::person;
+use crate::prepare::reader::Reader;
 use crate::{Caller, ErrorKind, Handler, Service, ServiceError, access::audit};
 
 const ALWAYS_LEFT_OUT: [&str; 4] = [

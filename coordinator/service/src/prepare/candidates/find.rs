@@ -10,11 +10,11 @@ use state::{Entrant, Group, Person, State, examiners::ExaminerId};
 
 use super::{
     found_row,
-    reader::{Reader, is_tests_person},
     search::{Rank, Search},
 };
 use crate::{
     Caller, Handler, Service, ServiceError, blocking, lookup,
+    prepare::reader::Reader,
     query::{CANDIDATES_AT_ONCE, current_candidates},
 };
 
@@ -128,7 +128,11 @@ impl Finder {
                 };
                 let ranked = |&id: &CandidateId| {
                     // A student may have had hundreds of tests, and the newest says who they are.
-                    let read_max = if is_tests_person(state, id) { 1 } else { usize::MAX };
+                    let read_max = if lookup::is_tests_person(state, id) {
+                        1
+                    } else {
+                        usize::MAX
+                    };
                     let own = reader.entrants(state, id).take(read_max);
                     Some((own.filter_map(rank_entrant).min()?, id))
                 };

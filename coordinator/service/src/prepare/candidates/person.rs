@@ -11,7 +11,7 @@ use ops_api::{
 use protocol::{exam::ExamId, ids::CandidateId};
 use state::{State, examiners::ExaminerId, programme_lists::ExtraTime};
 
-use super::reader::Reader;
+use crate::prepare::reader::Reader;
 use crate::{
     Caller, Service, ServiceError,
     programmes::{

@@ -22,10 +22,7 @@ use super::{
     problems::{Inspector, is_venue_unknown},
     registrations::correct,
 };
-use crate::{
-    Caller, Handler, Remedy, Service, ServiceError, lookup,
-    prepare::{candidates::reader::is_tests_person, namesakes::Matcher},
-};
+use crate::{Caller, Handler, Remedy, Service, ServiceError, lookup, prepare::namesakes::Matcher};
 
 impl Handler for CorrectRegistration {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
@@ -33,7 +30,7 @@ impl Handler for CorrectRegistration {
         let (is_member, is_of_tests) = service.centre.read(|state| {
             (
                 state.programme_of_number(id).is_some(),
-                is_tests_person(state, id),
+                lookup::is_tests_person(state, id),
             )
         });
         if is_member {

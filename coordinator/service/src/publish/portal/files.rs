@@ -23,7 +23,7 @@ use portal_format::{
 use protocol::{exam::ExamId, ids::CandidateId, time::Instant};
 use state::State;
 
-use super::completion_sync;
+use super::completion_file;
 use crate::{Caller, Handler, Service, ServiceError, blocking, publish::results};
 
 /// The number of candidates that are read while holding the state's lock.
@@ -92,7 +92,7 @@ fn require_approved(state: &State) -> Result<(), ServiceError> {
 /// it never leaves the centre. The files of tests are not among these: see [`of_test`].
 pub(super) fn wanted(state: &State) -> BTreeMap<FileName, Revision> {
     let mut all = BTreeMap::from([(FileName::Board, state.board_revision().0)]);
-    all.extend(completion_sync::wanted(state));
+    all.extend(completion_file::wanted(state));
     for exam in state.scheduled_exams() {
         let (id, name) = (exam.id(), |file| FileName::Exam(exam.name.clone(), file));
         let Some(revision) = state.schedule_revision(id) else {
@@ -167,7 +167,9 @@ pub(super) async fn make(service: &Service, name: FileName) -> Result<File, Serv
         let out = BufWriter::with_capacity(CHUNK_BYTES_MAX, &file);
         match &name {
             FileName::Board => write_board(&service, out),
-            FileName::Completions(programme) => completion_sync::write(&service, programme, out),
+            FileName::Completions(programme) => {
+                completion_file::write(&service, programme, &portal_keys(&service)?, out)
+            }
             FileName::Exam(exam, kind) | FileName::Test(exam, kind) => match kind {
                 ExamFile::Codes => write_codes(&service, exam, out),
                 ExamFile::Schedule => write_schedule(&service, exam, out),

@@ -47,7 +47,11 @@ impl Handler for GetReport {
 }
 
 fn report(service: &Service, caller: &Caller, asked: &GetReport) -> Result<ExamsReport, ServiceError> {
-    let choice = Choice::new(service, caller, asked)?;
+    let names_tests = listed(asked.exams.as_deref()).next().is_some();
+    let choice = match asked.programme.as_deref().filter(|_| !names_tests) {
+        Some(programme) => rounds::choose(service, caller, programme, asked),
+        None => Choice::new(service, caller, asked),
+    }?;
     let mut kinds = Kinds::default();
     let sat = choice.exams.iter().flat_map(|exam| &exam.papers);
     for paper in sat

@@ -17,10 +17,7 @@ use protocol::{
 use super::{inputs, sheets::Sheets, standings};
 use crate::{
     Caller, Handler, Service, ServiceError, blocking, lookup,
-    mark::{
-        doubts::{self, Batch, Finding},
-        rulings,
-    },
+    mark::doubts::{self, Batch, Finding},
     prepare::{papers::publish, questions},
     programmes::selection::Selection,
 };
@@ -37,7 +34,7 @@ struct Alike {
 
 impl Handler for AnalyseRound {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        rulings::reader(&caller, Some(&self.programme))?;
+        lookup::corrections_owner(&caller, Some(&self.programme))?;
         blocking::run(move || {
             let mut rounds = service.centre.read(|state| {
                 Selection::new(state, &caller, &self.programme, (None, None))?.rounds(

@@ -20,7 +20,7 @@ use crate::{
         rejection::Rejection,
     },
     state::State,
-    subjects::{exam::ExamCommand, rounds::RoundCommand},
+    subjects::exam::ExamCommand,
 };
 
 /// The maximum time from the opening of a batch in an examiner's test until the last person can finish. It leaves the
@@ -142,9 +142,7 @@ impl State {
             }
             Command::Subject(SubjectCommand::Exam(ExamCommand::Register(..))) => vec![people],
             // A round's tests follow the list, so each import can add registrations without any new test.
-            Command::Subject(SubjectCommand::Rounds(RoundCommand::Enrol(exam, all)))
-                if all.iter().any(|(id, _)| self.registered(*exam, *id).is_none()) =>
-            {
+            Command::Subject(SubjectCommand::Rounds(command)) if command.adds_registration(self) => {
                 vec![people]
             }
             Command::Subject(SubjectCommand::Examiners(command)) => match command {
@@ -247,6 +245,7 @@ mod tests {
     use protocol::{hash::Hash, ids::CandidateId};
 
     use super::*;
+    use crate::rounds::RoundCommand;
 
     #[test]
     fn a_newcomer_to_a_rounds_test_counts_against_the_examiners_share_of_registrations() {

@@ -36,9 +36,7 @@ use crate::{
         languages::LanguageCommand,
         plans::PlanCommand,
         portal::PortalCommand,
-        programmes::Author,
         results::ResultCommand,
-        rounds::RoundCommand,
         rulings::{Reach, Ruling, RulingCommand},
         slips::SlipCommand,
     },
@@ -80,7 +78,10 @@ impl State {
                 ));
             }
             // The refusal is the same for what is another's and for what does not exist.
-            if !things.iter().all(|thing| self.is_hers(author, *thing)) {
+            if !things
+                .iter()
+                .all(|thing| self.is_hers((author.owner, author.person), *thing))
+            {
                 return Err(Rejection::NotFound(
                     "this names a test, paper or person that is not yours".into(),
                 ));
@@ -159,8 +160,8 @@ impl State {
         })
     }
 
-    fn is_hers(&self, author: Author, thing: Thing<'_>) -> bool {
-        let examiner = author.owner;
+    /// `examiner` is the owner for whom `person` acts.
+    fn is_hers(&self, (examiner, person): (ExaminerId, ExaminerId), thing: Thing<'_>) -> bool {
         match thing {
             Thing::New(side) => side == Side::Examiner(examiner),
             Thing::Exam(exam) => self.runs_test(examiner, exam),
@@ -173,7 +174,7 @@ impl State {
             Thing::Blob(blob) => self.side_of_blob(blob) == Side::Examiner(examiner),
             Thing::Person(id) => self.has_person(examiner, id),
             Thing::Account(name) => self
-                .examiner(author.person)
+                .examiner(person)
                 .is_some_and(|own| own.profile.is_named(name)),
             Thing::Forbidden => false,
         }
@@ -410,7 +411,7 @@ fn things_of_subject(command: &SubjectCommand) -> Vec<Thing<'_>> {
         S::Rulings(RulingCommand::Rule(ruling, _)) => things_of_ruling(ruling),
         S::ShownMarks(command) => vec![command.subject(Exam, Thing::Paper)],
         S::HeldMarks(command) => vec![command.examiners_test().map_or(Forbidden, Exam)],
-        S::Rounds(command) => things_of_round(command),
+        S::Rounds(command) => command.named(|id| New(Side::Examiner(id)), Thing::Paper, Exam),
         S::ProgrammeLists(command) => vec![New(Side::Examiner(command.programme()))],
         S::Programmes(command) => vec![command.managed().map_or(Forbidden, |id| New(Side::Examiner(id)))],
         S::Completions(command) => vec![command.managed().map_or(Forbidden, |id| New(Side::Examiner(id)))],
@@ -445,24 +446,6 @@ fn things_of_subject(command: &SubjectCommand) -> Vec<Thing<'_>> {
             things
         }
         _ => vec![Forbidden],
-    }
-}
-
-fn things_of_round(command: &RoundCommand) -> Vec<Thing<'static>> {
-    let own = |programme: &ExaminerId| Thing::New(Side::Examiner(*programme));
-    match command {
-        RoundCommand::Plan(programme, _, round) => {
-            let papers = round.slots.iter().map(|slot| Thing::Paper(slot.paper));
-            [own(programme)].into_iter().chain(papers).collect()
-        }
-        RoundCommand::Move(programme, ..)
-        | RoundCommand::Cancel(programme, _)
-        | RoundCommand::Report(programme, ..) => vec![own(programme)],
-        RoundCommand::MakeTest(new) => vec![own(&new.programme)],
-        // These take only people of the programme's list.
-        RoundCommand::Enrol(exam, _) | RoundCommand::TakeOut(exam, _) | RoundCommand::Retime(exam, ..) => {
-            vec![Thing::Exam(*exam)]
-        }
     }
 }
 

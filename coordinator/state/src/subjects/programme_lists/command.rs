@@ -18,7 +18,7 @@ use crate::{
     },
     rules::Rules,
     state::State,
-    subjects::{examiner_id::ExaminerId, programmes::PROGRAMMES_LEVEL},
+    subjects::examiner_id::{ExaminerId, PROGRAMMES_LEVEL},
 };
 
 /// Identifies one difference between a file and a list.

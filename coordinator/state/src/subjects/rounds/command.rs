@@ -6,7 +6,7 @@ use numbered::numbered;
 use protocol::{
     exam::ExamId,
     hash::Hash,
-    ids::{CandidateId, DistrictId},
+    ids::{CandidateId, DistrictId, PaperRef},
     time::Instant,
 };
 use serde::{Deserialize, Serialize};
@@ -50,6 +50,33 @@ pub enum RoundCommand {
     /// Gives a test that has not opened the time that follows from this revision of its round.
     Retime(ExamId, u32, Instant) = 6,
     Report(ExaminerId, RoundId, Progress) = 7,
+}
+
+impl RoundCommand {
+    /// Converts the programme, the papers and the test that the command names, for the wall around tests.
+    pub(crate) fn named<T>(
+        &self,
+        own: fn(ExaminerId) -> T,
+        paper: fn(PaperRef) -> T,
+        test: fn(ExamId) -> T,
+    ) -> Vec<T> {
+        match self {
+            Self::Plan(programme, _, round) => {
+                let papers = round.slots.iter().map(|slot| paper(slot.paper));
+                [own(*programme)].into_iter().chain(papers).collect()
+            }
+            Self::Move(programme, ..) | Self::Cancel(programme, _) | Self::Report(programme, ..) => {
+                vec![own(*programme)]
+            }
+            Self::MakeTest(new) => vec![own(new.programme)],
+            // These take only people of the programme's list.
+            Self::Enrol(exam, _) | Self::TakeOut(exam, _) | Self::Retime(exam, ..) => vec![test(*exam)],
+        }
+    }
+
+    pub(crate) fn adds_registration(&self, state: &State) -> bool {
+        matches!(self, Self::Enrol(exam, all) if all.iter().any(|(id, _)| state.registered(*exam, *id).is_none()))
+    }
 }
 
 impl Rules for RoundCommand {

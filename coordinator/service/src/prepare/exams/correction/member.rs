@@ -22,7 +22,7 @@ use state::{
 use super::{check, extra_time};
 use crate::{
     Caller, Service, ServiceError, lookup,
-    prepare::{candidates::reader::Reader, exams::registrations::register},
+    prepare::{exams::registrations::register, reader::Reader},
     query,
 };
 

@@ -12,7 +12,7 @@ use state::{Rejection, State, exam::Exam, programme_lists::ExtraTime};
 use super::{check, extra_time, named_exam};
 use crate::{
     Caller, Remedy, Service, ServiceError, lookup,
-    prepare::{candidates::reader::Reader, exams::registrations},
+    prepare::{exams::registrations, reader::Reader},
 };
 
 pub(super) async fn correct(

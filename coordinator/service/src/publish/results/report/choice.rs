@@ -5,17 +5,18 @@ use std::collections::{BTreeSet, HashSet};
 use exams::fold;
 use ops_api::{
     Permission,
-    publish::reports::{GetReport, OFFERED_EXAMS_MAX, REPORTED_EXAMS_MAX, ReportChoices, ReportedExam},
+    publish::reports::{
+        GetReport, Group, OFFERED_EXAMS_MAX, REPORTED_EXAMS_MAX, ReportChoices, ReportedExam,
+    },
 };
 use protocol::{
     exam::ExamId,
     hall::Day,
-    ids::{DistrictId, PaperRef},
+    ids::{CandidateId, DistrictId, PaperRef},
     time::Instant,
 };
 use state::{State, exam::Exam};
 
-use super::rounds::{self, InRound};
 use crate::{
     Caller, Service, ServiceError, lookup,
     prepare::{questions, test_banks},
@@ -49,6 +50,24 @@ pub(super) struct Chosen {
     is_hidden: bool,
     is_sealed: bool,
     open_sittings: usize,
+}
+
+/// A test's place in a report on rounds.
+pub(super) struct InRound {
+    /// The index of its round among the chosen ones.
+    pub(super) index: u16,
+    pub(super) trainer: String,
+    pub(super) batch: Group,
+    /// Whether its group was selected, which decides for somebody who is not on its list.
+    pub(super) is_selected: bool,
+    /// The people on its list who count although its group was not selected, or do not count although it was.
+    pub(super) exceptions: BTreeSet<CandidateId>,
+}
+
+impl InRound {
+    pub(super) fn counts(&self, id: CandidateId) -> bool {
+        self.is_selected != self.exceptions.contains(&id)
+    }
 }
 
 fn may_report(state: &State, caller: &Caller, exam: ExamId) -> bool {
@@ -114,14 +133,10 @@ impl Choice {
     /// Blocks the thread, because it opens the papers to compare them with a bank.
     pub(super) fn new(service: &Service, caller: &Caller, asked: &GetReport) -> Result<Self, ServiceError> {
         let is_named = listed(asked.exams.as_deref()).next().is_some();
-        match asked.programme.as_deref().filter(|_| !is_named) {
-            Some(programme) => return rounds::choose(service, caller, programme, asked),
-            None if asked.rounds.is_some() || asked.trainer.is_some() => {
-                return Err(ServiceError::bad_request(
-                    "rounds and trainers belong to a programme; name the programme, and no tests",
-                ));
-            }
-            None => {}
+        if asked.rounds.is_some() || asked.trainer.is_some() {
+            return Err(ServiceError::bad_request(
+                "rounds and trainers belong to a programme; name the programme, and no tests",
+            ));
         }
         let days = parse_day(asked.first_day.as_deref())?.unwrap_or(Day(i64::MIN))
             ..=parse_day(asked.last_day.as_deref())?.unwrap_or(Day(i64::MAX));

@@ -6,31 +6,13 @@ use ops_api::publish::reports::{GetReport, Group, OFFERED_EXAMS_MAX, ReportChoic
 use protocol::{exam::ExamId, ids::CandidateId};
 use state::State;
 
-use super::choice::{Choice, Chosen};
+use super::choice::{Choice, Chosen, InRound};
 use crate::{
     Caller, Service, ServiceError,
     programmes::selection::{ChosenRound, Selection},
     publish::results::standings,
     query,
 };
-
-/// A test's place in a report on rounds.
-pub(super) struct InRound {
-    /// The index of its round among the chosen ones.
-    pub(super) index: u16,
-    pub(super) trainer: String,
-    pub(super) batch: Group,
-    /// Whether its group was selected, which decides for somebody who is not on its list.
-    is_selected: bool,
-    /// The people on its list who count although its group was not selected, or do not count although it was.
-    exceptions: BTreeSet<CandidateId>,
-}
-
-impl InRound {
-    pub(super) fn counts(&self, id: CandidateId) -> bool {
-        self.is_selected != self.exceptions.contains(&id)
-    }
-}
 
 pub(super) fn offered(state: &State, caller: &Caller, name: &str) -> Result<ReportChoices, ServiceError> {
     let selection = Selection::new(state, caller, name, (None, None))?;

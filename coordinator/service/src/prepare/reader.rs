@@ -70,8 +70,3 @@ impl Reader {
         Some((programme, member))
     }
 }
-
-/// Whether a number belongs to an examiner's tests or to a programme, and not to the board or one PC's sole officer.
-pub(crate) fn is_tests_person(state: &State, id: CandidateId) -> bool {
-    state.programme_of_number(id).is_some() || state.is_examiners_exam(state.test_of_number(id))
-}

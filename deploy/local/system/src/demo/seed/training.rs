@@ -149,7 +149,7 @@ async fn sit(plan: &Plan, index: usize, flags: &[&str]) -> Result<Vec<(SignIn, S
     }
     let mut has_sat = false;
     for _ in 0..POLLS_MAX {
-        let row = ask(&["round", "show", PROGRAMME, &round]).await?["row"].take();
+        let row = ask(&["round", "show", PROGRAMME, &round]).await?;
         let teachers = async || sign_ins(&ask(&["round", "slips", PROGRAMME, &round]).await?);
         if row["stage"] == "done" {
             return teachers().await;
@@ -166,7 +166,7 @@ async fn sit(plan: &Plan, index: usize, flags: &[&str]) -> Result<Vec<(SignIn, S
     }
     bail!(
         "round {round} shows no marks: {}",
-        ask(&["round", "show", PROGRAMME, &round]).await?["row"]
+        ask(&["round", "show", PROGRAMME, &round]).await?
     )
 }
 

@@ -21,6 +21,9 @@ mod simulated_node;
 #[path = "../system/staff.rs"]
 mod staff;
 
+// `staff` needs this crate. Its file lies in another package, where the check for unused dependencies does not look.
+use totp_rs as _;
+
 use std::{fs, path::PathBuf};
 
 use anyhow::{Context, Result, bail, ensure};

@@ -102,6 +102,17 @@ async fn set_rule(board: &Board, rule: Value) {
     board.approve().await;
 }
 
+/// Corrects Anil's name on the list, and waits until his certificate has followed.
+async fn rename_anil(stage: &Stage) {
+    let (programme, anil) = (stage.board.programme_id(FLN), person(&stage.board, "T1"));
+    stage.import(&LIST.replace("Anil Apte", "Anil R. Apte")).await;
+    let renamed = stage.board.cluster.until(|state| {
+        let name = &state.completion(programme, anil)?.name;
+        (name == "Anil R. Apte").then_some(())
+    });
+    renamed.await;
+}
+
 /// Holds two rounds. In the second, Anil has all marks, Bina has two of three, and Chitra has none.
 async fn hold_rounds(stage: &Stage) -> (String, String) {
     let board = &stage.board;
@@ -168,7 +179,7 @@ async fn a_ruling_adds_a_certificate_and_another_goes_only_when_a_manager_confir
 
     // It comes back with its number and code, under a corrected name and a renewed slip.
     board.send(MEERA, &key, "item,key\n1,C\n").await.unwrap();
-    stage.import(&LIST.replace("Anil Apte", "Anil R. Apte")).await;
+    rename_anil(&stage).await;
     let renewal = board
         .post(MEERA, &format!("candidates/{}/slip", anils.0), json!({}))
         .await;

@@ -4,7 +4,7 @@ use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
 use anyhow::{Context, Result, ensure};
 use local::teacher::Client;
-use ops_api::{Method, Permission, context_file::ContextFile};
+use ops_api::{BodyKind, Method, Permission, access::examiners, context_file::ContextFile};
 use protocol::role::Role;
 use reqwest::StatusCode;
 use tests::{
@@ -323,14 +323,19 @@ async fn each_role_tries_each_operation(cluster: &Cluster, staff: &Staff<'_>) ->
             let status = status_once_available(&request).await?;
             let is_admitted = ![StatusCode::UNAUTHORIZED, StatusCode::FORBIDDEN].contains(&status);
             let is_allowed = spec.permission.roles().contains(role);
-            // What a programme's managers do alone is refused even to a role that has the permission.
             let is_managers = spec.name == "AnalyseRound"
-                || (spec.method != Method::Get && spec.has_path_parameter("programme"));
-            ensure!(
-                is_admitted == is_allowed || (is_allowed && is_managers),
-                "{role}, {}: {status}",
-                spec.name
-            );
+                || (spec.method != Method::Get
+                    && spec.has_path_parameter("programme")
+                    && examiners::OPERATIONS.contains(&spec.name));
+            // What a programme's managers do alone is refused even to a role with the permission. A missing JSON body is
+            // refused before that.
+            let is_right = if is_allowed && is_managers {
+                status == StatusCode::FORBIDDEN
+                    || (spec.body == Some(BodyKind::Json) && status == StatusCode::BAD_REQUEST)
+            } else {
+                is_admitted == is_allowed
+            };
+            ensure!(is_right, "{role}, {}: {status}", spec.name);
             let is_personal = matches!(spec.permission, Permission::Anyone | Permission::SignedIn);
             posts
                 .entry(*role)

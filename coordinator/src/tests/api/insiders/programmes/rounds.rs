@@ -187,6 +187,10 @@ async fn a_round_gives_each_batch_its_slot_and_the_next_needs_only_its_day() {
         before[0] == before[1] && before[0] != before[2],
         "each slot has one draw"
     );
+    // The feed gives a paper's languages the paper's own revision, which the check reports for the board's paper.
+    let mut broken = board.read(State::check);
+    broken.retain(|line| !line.contains(": Languages("));
+    assert_eq!(broken, [""; 0]);
     board.stop().await;
 }
 

@@ -187,7 +187,8 @@ pub const TRAINERS_OPERATIONS: &[&str] = &[
     crate::programmes::marks::ExportRoundMarks::SPEC.name,
 ];
 
-/// Those of [`OPERATIONS`] that nobody calls for a programme, because its list and its rounds decide who sits what.
+/// The examiners' operations that are refused for a programme. Its tests get their people from its list, and their
+/// papers from its rounds.
 pub const NOT_FOR_PROGRAMMES: &[&str] = &[
     SetColleagues::SPEC.name,
     class_tests::CheckClassTest::SPEC.name,
@@ -257,7 +258,7 @@ pub struct TestList {
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ListedRound {
-    /// The round.
+    /// The programme and the number by which commands name the round.
     #[serde(flatten)]
     pub name: RoundName,
     /// The number of its tests.

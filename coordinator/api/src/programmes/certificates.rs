@@ -123,7 +123,7 @@ pub struct CertificateCounts {
 pub struct DistrictCertificates {
     /// The district's name.
     pub district: String,
-    /// Its counts.
+    /// The number of the district's people, and of their certificates.
     pub counts: CertificateCounts,
 }
 

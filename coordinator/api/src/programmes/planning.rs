@@ -85,7 +85,7 @@ operations! {
 pub struct NewRound {
     /// The title that candidates see. If it is empty, it follows from the last round's or the programme's.
     pub title: String,
-    /// Who sits it. The default is the last round's choice, or everybody.
+    /// The districts, trainers or batches that sit the round. The default is the last round's, or else the whole list.
     pub audience: Option<RoundAudience>,
     /// The papers of a bank, or the number of an earlier round under `same_as`. The default is the last round's questions.
     pub questions: Option<ClassQuestions>,

@@ -113,13 +113,13 @@ pub enum RoundStage {
 pub struct RoundCounts {
     /// Everybody who is to sit, or has begun.
     pub expected: u64,
-    /// Those who have not begun, and still can.
+    /// The number of people who have not begun, and still can.
     pub not_begun: u64,
-    /// Those who have begun, and have not handed in.
+    /// The number of people who have begun, and have not handed in.
     pub sitting: u64,
-    /// Those who have handed in.
+    /// The number of people who have handed in.
     pub done: u64,
-    /// Those who have not begun in time, as their exam servers have confirmed.
+    /// The number of people who have not begun in time, as their exam servers have confirmed.
     pub absent: u64,
     /// Those who are not known to have handed in, and whose exam servers are cut off or have not delivered.
     pub not_known: u64,

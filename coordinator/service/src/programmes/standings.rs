@@ -7,7 +7,7 @@ use protocol::{exam::ExamId, ids::CandidateId};
 use state::rounds::RoundId;
 
 pub(crate) use super::selection::tests_with_repeats;
-pub(crate) use crate::publish::results::standings::{Source, Standing, in_test, was_missed};
+pub(crate) use crate::publish::results::standings::{MarkStatus, Source, in_test, was_missed};
 use crate::{Service, ServiceError, blocking};
 
 /// A person's standing in a round, and the test that it comes from.
@@ -16,12 +16,12 @@ pub(crate) struct InRound {
     /// The round, or one of its repeats.
     pub(crate) round: RoundId,
     pub(crate) exam: ExamId,
-    pub(crate) standing: Standing,
+    pub(crate) standing: MarkStatus,
     /// A repeat whose marks are still to come, and may be better.
     pub(crate) awaited: Option<RoundId>,
 }
 
-impl Standing {
+impl MarkStatus {
     /// Orders the better standing last: marks by their share of the maximum, and below them what may still become marks.
     pub(crate) fn rank(self, other: Self) -> Ordering {
         let step = |standing| match standing {
@@ -65,7 +65,8 @@ pub(crate) fn best_in(
                 awaited: None,
             };
             let held = all.entry(id).or_insert(new);
-            let is_awaited = round.repeat > 0 && matches!(standing, Standing::Awaited | Standing::HeldBack);
+            let is_awaited =
+                round.repeat > 0 && matches!(standing, MarkStatus::Awaited | MarkStatus::HeldBack);
             let awaited = held.awaited.or(is_awaited.then_some(round));
             if held.standing.rank(standing).is_lt() {
                 *held = new;

@@ -16,7 +16,7 @@ use state::{State, programme_lists::Member};
 
 use super::{
     selection::{ChosenRound, Selection},
-    standings::{self, InRound, Source, Standing},
+    standings::{self, InRound, MarkStatus, Source},
 };
 use crate::{Caller, Handler, Service, ServiceError, blocking, query};
 
@@ -155,17 +155,17 @@ fn tenths(permille: Option<i64>) -> String {
 
 fn marks_of(own: Option<InRound>) -> Option<OutOf> {
     match own?.standing {
-        Standing::Marks(marks) => Some(marks),
-        Standing::Absent | Standing::Awaited | Standing::HeldBack => None,
+        MarkStatus::Marks(marks) => Some(marks),
+        MarkStatus::Absent | MarkStatus::Awaited | MarkStatus::HeldBack => None,
     }
 }
 
 fn remark(own: InRound) -> String {
     let status = match own.standing {
-        Standing::Absent => return "absent".into(),
-        Standing::Awaited => Some("awaited"),
-        Standing::HeldBack => Some("held back"),
-        Standing::Marks(_) => None,
+        MarkStatus::Absent => return "absent".into(),
+        MarkStatus::Awaited => Some("awaited"),
+        MarkStatus::HeldBack => Some("held back"),
+        MarkStatus::Marks(_) => None,
     };
     let repeat = (own.round.repeat > 0).then(|| format!("in repeat {}", own.round));
     let both: Vec<_> = status.into_iter().chain(repeat.as_deref()).collect();
@@ -196,7 +196,7 @@ impl Person {
     /// Somebody who was removed from the list keeps a row only for what they have sat.
     fn has_row(&self) -> bool {
         let mut rounds = self.rounds.iter().flatten();
-        !self.member.is_removed || rounds.any(|own| own.standing != Standing::Absent)
+        !self.member.is_removed || rounds.any(|own| own.standing != MarkStatus::Absent)
     }
 
     /// Orders by district, trainer and batch, and then by name and ID.

@@ -16,7 +16,7 @@ use crate::{
     Caller, Service, ServiceError,
     programmes::{
         certificates,
-        standings::{self, Source, Standing},
+        standings::{self, MarkStatus, Source},
     },
 };
 
@@ -36,12 +36,12 @@ pub(super) fn describe(
         match standings::in_test(service, ExamId::of(&test.exam), Source::Present)?.remove(&id) {
             // They were taken out of this test before they began it.
             None => continue,
-            Some(Standing::Marks(marks)) => (test.status, test.marks) = (ExamStatus::HandedIn, Some(marks)),
-            Some(Standing::HeldBack) => test.is_held_back = true,
-            Some(Standing::Absent) if test.status != ExamStatus::Cancelled => {
+            Some(MarkStatus::Marks(marks)) => (test.status, test.marks) = (ExamStatus::HandedIn, Some(marks)),
+            Some(MarkStatus::HeldBack) => test.is_held_back = true,
+            Some(MarkStatus::Absent) if test.status != ExamStatus::Cancelled => {
                 test.status = ExamStatus::Absent;
             }
-            Some(Standing::Absent | Standing::Awaited) => {}
+            Some(MarkStatus::Absent | MarkStatus::Awaited) => {}
         }
         person.tests.push(test);
     }

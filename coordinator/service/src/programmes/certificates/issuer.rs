@@ -18,7 +18,7 @@ use state::{
 use super::{READ_AT_ONCE, each};
 use crate::{
     Service, ServiceError, blocking,
-    programmes::standings::{self, Source, Standing},
+    programmes::standings::{self, MarkStatus, Source},
 };
 
 const LOOK_EVERY: Duration = Duration::from_millis(500);
@@ -227,14 +227,16 @@ fn best_attempts<'a>(
         *must_repeat |= is_changing || service.centre.read(is_due_later);
         for (id, one) in standings::best_in(service, vec![(round, exam)], Source::Shown)? {
             let new = match one.standing {
-                Standing::Marks(_) if is_changing && condition.percent.is_some() => Attempt::InDoubt,
-                Standing::Marks(marks) if condition.percent.is_none_or(|percent| reaches(marks, percent)) => {
+                MarkStatus::Marks(_) if is_changing && condition.percent.is_some() => Attempt::InDoubt,
+                MarkStatus::Marks(marks)
+                    if condition.percent.is_none_or(|percent| reaches(marks, percent)) =>
+                {
                     Attempt::Enough
                 }
-                Standing::Marks(_) => Attempt::TooLow,
-                Standing::HeldBack => Attempt::InDoubt,
-                Standing::Awaited => Attempt::Awaited,
-                Standing::Absent => Attempt::Absent,
+                MarkStatus::Marks(_) => Attempt::TooLow,
+                MarkStatus::HeldBack => Attempt::InDoubt,
+                MarkStatus::Awaited => Attempt::Awaited,
+                MarkStatus::Absent => Attempt::Absent,
             };
             let held = best.entry(id).or_insert(new);
             *held = new.min(*held);

@@ -13,7 +13,7 @@ use state::{
 use super::{Key, find, plan::Planner, planning};
 use crate::{
     Caller, Handler, Service, ServiceError, blocking,
-    programmes::standings::{self, Source, Standing, was_missed},
+    programmes::standings::{self, MarkStatus, Source, was_missed},
 };
 
 /// The most people whom a preview names as left out.
@@ -131,13 +131,13 @@ impl Choice {
         })
     }
 
-    fn takes(&self, standing: Standing, has_begun: bool) -> Option<bool> {
+    fn takes(&self, standing: MarkStatus, has_begun: bool) -> Option<bool> {
         match standing {
-            Standing::Absent => Some(self.absent),
-            Standing::Marks(marks) => Some(self.below_percent.is_some_and(|percent| {
+            MarkStatus::Absent => Some(self.absent),
+            MarkStatus::Marks(marks) => Some(self.below_percent.is_some_and(|percent| {
                 i128::from(marks.total.0) * 100 < i128::from(marks.max.0) * i128::from(percent)
             })),
-            Standing::Awaited | Standing::HeldBack => {
+            MarkStatus::Awaited | MarkStatus::HeldBack => {
                 (has_begun && self.below_percent.is_none()).then_some(false)
             }
         }

@@ -1,4 +1,4 @@
-//! Finds each person's [`Standing`] in one test. Everything here blocks the thread.
+//! Finds each person's [`MarkStatus`] in one test. Everything here blocks the thread.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,7 +11,7 @@ use crate::{Service, ServiceError};
 
 /// What a person has in a test.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Standing {
+pub(crate) enum MarkStatus {
     /// The test is closed and they have no attempt that counts, or nobody came to it.
     Absent,
     /// The test is not closed, an answer is not marked, or the marks are not shown.
@@ -30,7 +30,7 @@ pub(crate) enum Source {
     Present,
 }
 
-impl Standing {
+impl MarkStatus {
     fn new(status: Status, marks: Option<OutOf>) -> Self {
         match status {
             Status::Qualified | Status::NotQualified | Status::Scored => {
@@ -52,7 +52,7 @@ pub(crate) fn in_test(
     service: &Service,
     exam: ExamId,
     source: Source,
-) -> Result<BTreeMap<CandidateId, Standing>, ServiceError> {
+) -> Result<BTreeMap<CandidateId, MarkStatus>, ServiceError> {
     let shown = match source {
         Source::Shown => shown(service, exam)?,
         Source::Present => None,
@@ -62,8 +62,8 @@ pub(crate) fn in_test(
         None if service.centre.read(|state| state.sheets_root(exam).is_some()) => {
             let mut all = of_view(&View::present_uncached(service, exam)?);
             for standing in all.values_mut() {
-                if source == Source::Shown && matches!(standing, Standing::Marks(_)) {
-                    *standing = Standing::Awaited;
+                if source == Source::Shown && matches!(standing, MarkStatus::Marks(_)) {
+                    *standing = MarkStatus::Awaited;
                 }
             }
             all
@@ -74,14 +74,14 @@ pub(crate) fn in_test(
     service.centre.read(|state| {
         if source == Source::Shown {
             let held = state.held_marks(exam).map_or_default(Held::all);
-            all.extend(held.into_iter().map(|id| (id, Standing::HeldBack)));
+            all.extend(held.into_iter().map(|id| (id, MarkStatus::HeldBack)));
         }
         let listed = listed(state, exam);
-        all.retain(|id, standing| *standing != Standing::Absent || listed.contains(id));
+        all.retain(|id, standing| *standing != MarkStatus::Absent || listed.contains(id));
         let otherwise = if was_missed(state, exam, now) {
-            Standing::Absent
+            MarkStatus::Absent
         } else {
-            Standing::Awaited
+            MarkStatus::Awaited
         };
         for id in listed {
             all.entry(id).or_insert(otherwise);
@@ -116,13 +116,13 @@ pub(super) fn listed(state: &State, exam: ExamId) -> BTreeSet<CandidateId> {
 }
 
 /// Chooses between the live publication and the marks only as the portal does. Returns `None` if there is neither.
-fn shown(service: &Service, exam: ExamId) -> Result<Option<BTreeMap<CandidateId, Standing>>, ServiceError> {
+fn shown(service: &Service, exam: ExamId) -> Result<Option<BTreeMap<CandidateId, MarkStatus>>, ServiceError> {
     let live = live_publication(service, exam);
     let marks = service.centre.read(|state| state.marks_only(exam).cloned());
     if let Some(marks) = marks.filter(|marks| live.is_none_or(|(_, at)| at < marks.at)) {
         let each = marks_only::unpack(&marks)?.into_iter().map(|own| {
-            let standing = (!own.is_being_checked).then_some(Standing::new(own.status, own.marks));
-            (own.candidate, standing.unwrap_or(Standing::Awaited))
+            let standing = (!own.is_being_checked).then_some(MarkStatus::new(own.status, own.marks));
+            (own.candidate, standing.unwrap_or(MarkStatus::Awaited))
         });
         return Ok(Some(each.collect()));
     }
@@ -134,9 +134,9 @@ fn shown(service: &Service, exam: ExamId) -> Result<Option<BTreeMap<CandidateId,
     Ok(Some(of_view(&view)))
 }
 
-fn of_view(view: &View) -> BTreeMap<CandidateId, Standing> {
+fn of_view(view: &View) -> BTreeMap<CandidateId, MarkStatus> {
     let all = view.sheets.table.entries().iter().zip(&view.results.rows);
-    all.map(|(entry, row)| (entry.candidate, Standing::from_row(row)))
+    all.map(|(entry, row)| (entry.candidate, MarkStatus::from_row(row)))
         .collect()
 }
 

@@ -58,6 +58,7 @@ pub mod role;
 pub mod roster;
 pub mod sealed;
 pub mod shares;
+pub mod sign_in_link;
 pub mod site;
 pub mod sitting;
 pub mod telephone;

@@ -12,3 +12,4 @@ pub(crate) mod authentication;
 pub(crate) mod gate;
 pub(crate) mod grants;
 pub(crate) mod officer_resets;
+pub(crate) mod running_rounds;

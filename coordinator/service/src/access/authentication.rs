@@ -25,7 +25,10 @@ use state::{Profile, State, access::Grant};
 
 pub use self::idle::BrowserSession;
 use crate::{
-    Caller, ErrorKind, Remedy, Service, ServiceError, access::gate, caller::OPS, machines::districts,
+    Caller, ErrorKind, Remedy, Service, ServiceError,
+    access::{gate, running_rounds},
+    caller::OPS,
+    machines::districts,
     verdicts,
 };
 
@@ -94,6 +97,9 @@ impl Service {
             return Err(unknown.unwrap_or_else(|| denied(caller, permission)));
         }
         named?;
+        let now = self.now();
+        self.centre
+            .read(|state| running_rounds::check(state, caller, (spec, parameters), now))?;
         self.centre.read(|state| {
             crate::prepare::exams::correction::member::check_list_decides(state, spec, parameters)
         })?;

@@ -108,8 +108,29 @@ async fn a_round_counts_its_people_and_silence_is_never_absence() {
     assert_eq!(listed["rounds"][0]["counts"], round["counts"]);
     every_view_shows_it(&stage, &vinas).await;
     marked_essays_are_no_longer_needed(board, &umeshs).await;
+    the_key_waits_for_the_evening_slot(&stage, &umeshs).await;
     drop(mumbai);
     stage.board.stop().await;
+}
+
+async fn the_key_waits_for_the_evening_slot(stage: &Stage, closed: &Value) {
+    let (exam, sitting) = (closed["test"].as_str().unwrap(), &closed["sitting"]);
+    let analysis = format!("sittings/{sitting}/analysis");
+    stage.board.get(MEERA, &analysis).await.unwrap();
+    for path in [
+        analysis,
+        format!("sittings/{sitting}/attempts"),
+        format!("exams/{exam}/marked-sheets"),
+        format!("exams/{exam}/explanations"),
+    ] {
+        for reader in ["asha", "auditor"] {
+            refused(stage.board.get(reader, &path).await, "can still answer");
+        }
+    }
+    let page = format!("exams/{exam}");
+    stage
+        .page(("asha", &page), "test-officer", "Round 1: Reading")
+        .await;
 }
 
 async fn marked_essays_are_no_longer_needed(board: &Board, test: &Value) {

@@ -7,6 +7,10 @@ use crate::{sitting::Sitting, time::Instant};
 /// it is not late. The node submits the attempt automatically only after it.
 pub const GRACE_MS: i64 = 10_000;
 
+/// The grace period of an unsupervised test, whose candidates have no invigilator and often a poor connection. The node
+/// still submits the attempt after [`GRACE_MS`], but responses that arrive within this time of the deadline count.
+pub const UNSUPERVISED_GRACE_MS: i64 = 15 * 60_000;
+
 /// Returns the deadline of an attempt that starts at `started`. The attempt lasts for the sitting's duration plus extra
 /// time, but never past the window's close plus that extra time.
 ///

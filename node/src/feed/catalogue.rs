@@ -210,6 +210,12 @@ impl Catalogue {
         self.tests.get(&exam)
     }
 
+    /// Returns whether `sitting` belongs to a test that needs no invigilator, and may be open for days.
+    pub fn is_unsupervised(&self, sitting: &Sitting) -> bool {
+        let test = sitting.exam().and_then(|exam| self.test(exam));
+        test.is_some_and(|test| test.is_unsupervised)
+    }
+
     pub fn exam_title(&self, sitting: &Sitting) -> Option<&str> {
         self.exam_titles.get(&sitting.exam()?).map(String::as_str)
     }

@@ -403,6 +403,14 @@ fn of_tests() -> Vec<(&'static str, Document)> {
     let retired = RetiredTests::new(Instant(2), [ExamId(9)].into());
     vec![
         ("1c09 01 00 010178", Document::Test(ExamId(9), notice)),
+        (
+            "1c09 01 01 00",
+            Document::Test(ExamId(9), TestNotice::new(true, true, None)),
+        ),
+        (
+            "1c09 01 03 00",
+            Document::Test(ExamId(9), TestNotice::new(true, true, None).unsupervised()),
+        ),
         ("1d 04 0109", Document::RetiredTests(retired)),
         (
             "1e 0c417369612f4b6f6c6b617461 fbb09a",

@@ -30,7 +30,7 @@ pub use self::colleagues::OwnersAct;
 pub use self::command::{ExaminerCommand, NewTest};
 #[cfg(test)]
 pub(crate) use self::golden::{golden, prepare_golden, with_examiners};
-pub use self::limits::BATCH_MS_MAX;
+pub use self::limits::{BATCH_MS_MAX, WINDOW_MS_MAX, check_window};
 pub use super::examiner_id::ExaminerId;
 use crate::{
     model::effects::Changes,
@@ -90,6 +90,8 @@ tables! {
         numbers: Table<CandidateId, (u32, ExamId)> = Table::new(208_u8),
         /// When somebody who could print a test's slips last ceased to run it. New codes for its people remove the row.
         exposed: Table<ExamId, Instant> = Table::new(198_u8),
+        /// The tests that were created to need no invigilator.
+        unsupervised: Table<ExamId, ()> = Table::new(73_u8),
     }
 }
 
@@ -120,6 +122,17 @@ impl State {
     /// Returns all tests in no meaningful order.
     pub fn tests(&self) -> impl Iterator<Item = (ExamId, &Test)> {
         self.subjects.examiners.tests.iter().map(|(id, test)| (*id, test))
+    }
+
+    /// Whether `exam` is a test that needs no invigilator, and may be open for days (decision 71). That never changes.
+    pub fn is_unsupervised(&self, exam: ExamId) -> bool {
+        self.subjects.examiners.unsupervised.contains(&exam)
+    }
+
+    /// Like [`Self::is_unsupervised`], for the exam of a sitting.
+    pub fn is_unsupervised_sitting(&self, sitting: SittingId) -> bool {
+        let exam = self.sitting(sitting).and_then(Sitting::exam);
+        exam.is_some_and(|exam| self.is_unsupervised(exam))
     }
 
     /// Returns `None` for a sitting of the board.

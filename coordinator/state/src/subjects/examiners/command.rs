@@ -43,6 +43,9 @@ const COLLEAGUES_MAX: usize = 20;
 /// The maximum number of candidate numbers that one command reserves for a test.
 const NUMBERS_MAX: usize = 500;
 
+/// The cluster's feature level from which a test can be unsupervised.
+const UNSUPERVISED_LEVEL: u16 = 13;
+
 /// A test that is to be created.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NewTest {
@@ -74,6 +77,8 @@ pub enum ExaminerCommand {
     Give(ExamId, ExaminerId) = 6,
     /// Like [`SlipCommand::Renew`], for all of [`State::own_slips`].
     RenewSlips(ExamId) = 7,
+    /// Like [`Self::Create`], for a test that needs no invigilator.
+    CreateUnsupervised(NewTest) = 8,
 }
 
 impl Rules for ExaminerCommand {
@@ -86,6 +91,14 @@ impl Rules for ExaminerCommand {
             Self::SetOptions(..) => ("change test", Idempotent, Audited),
             Self::SetColleagues(..) => ("set examiners of test", Idempotent, Audited),
             Self::Give(..) => ("give test", Idempotent, Audited),
+            Self::CreateUnsupervised(_) => {
+                return CommandSpec::new(
+                    "create unsupervised test",
+                    UNSUPERVISED_LEVEL,
+                    AtMostOnce,
+                    Audited,
+                );
+            }
             Self::RenewSlips(_) => {
                 return CommandSpec::new("renew slips", OWNED_NUMBERS_LEVEL, AtMostOnce, Audited);
             }
@@ -96,6 +109,7 @@ impl Rules for ExaminerCommand {
     fn needs_two_officers(&self, _: &State) -> bool {
         match self {
             Self::Create(_)
+            | Self::CreateUnsupervised(_)
             | Self::OwnBlob(..)
             | Self::ReserveNumbers(..)
             | Self::Draw(..)
@@ -106,7 +120,7 @@ impl Rules for ExaminerCommand {
 
     fn check(&self, state: &State, at: Instant) -> Result<(), Rejection> {
         match self {
-            Self::Create(new) => {
+            Self::Create(new) | Self::CreateUnsupervised(new) => {
                 check_new(state, new)?;
                 ExamCommand::Create(new.name.clone(), new.settings.clone()).check(state, at)
             }
@@ -145,19 +159,11 @@ impl Rules for ExaminerCommand {
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
         match self {
-            Self::Create(new) => {
-                let exam = ExamId::of(&new.name);
-                ExamCommand::Create(new.name.clone(), new.settings.clone()).apply(state, by, at, changes)?;
-                SlipCommand::Use(exam).apply(state, by, at, changes)?;
-                let test = Test {
-                    owner: new.owner,
-                    colleagues: BTreeSet::new(),
-                    district: new.district,
-                    options: new.options,
-                    revision: Revision(0),
-                };
-                state.subjects.examiners.tests.hold(exam, test);
-                state.send_test(exam, at, changes);
+            Self::Create(new) => create(state, new, (by, at), changes)?,
+            Self::CreateUnsupervised(new) => {
+                create(state, new, (by, at), changes)?;
+                let all = &mut state.subjects.examiners.unsupervised;
+                all.put(changes, ExamId::of(&new.name), ());
             }
             Self::OwnBlob(blob, side) => state.subjects.examiners.blobs.put(changes, *blob, *side),
             Self::ReserveNumbers(exam, count) => {
@@ -213,7 +219,9 @@ impl Rules for ExaminerCommand {
     fn describe(&self, state: &State) -> String {
         let test = |exam: &ExamId| format!("test {}", state.exam_name(*exam));
         match self {
-            Self::Create(new) => format!("test {} of {}", new.name, state.examiner_name(new.owner)),
+            Self::Create(new) | Self::CreateUnsupervised(new) => {
+                format!("test {} of {}", new.name, state.examiner_name(new.owner))
+            }
             Self::OwnBlob(blob, _) => format!("sealed paper {blob}"),
             Self::ReserveNumbers(exam, count) => format!("{count} for {}", test(exam)),
             Self::Draw(_, sources, blueprint) => {
@@ -271,6 +279,27 @@ impl State {
         let account = self.registry.access.accounts.get(&Number(id.0));
         account.map_or("the officer", |account| &account.profile.name)
     }
+}
+
+fn create(
+    state: &mut State,
+    new: &NewTest,
+    (by, at): (&str, Instant),
+    changes: &mut Changes,
+) -> Result<(), Rejection> {
+    let exam = ExamId::of(&new.name);
+    ExamCommand::Create(new.name.clone(), new.settings.clone()).apply(state, by, at, changes)?;
+    SlipCommand::Use(exam).apply(state, by, at, changes)?;
+    let test = Test {
+        owner: new.owner,
+        colleagues: BTreeSet::new(),
+        district: new.district,
+        options: new.options,
+        revision: Revision(0),
+    };
+    state.subjects.examiners.tests.hold(exam, test);
+    state.send_test(exam, at, changes);
+    Ok(())
 }
 
 fn give(

@@ -112,6 +112,8 @@ pub(crate) fn prepare_golden() -> State {
         ExamId::of("g"),
         protocol::time::Instant(100),
     );
+    let unsupervised = &mut world.state.subjects.examiners.unsupervised;
+    unsupervised.put(&mut Changes::default(), ExamId::of("g"), ());
     world.state
 }
 
@@ -163,6 +165,11 @@ pub(crate) fn golden() -> Golden {
                 Examiners(ExaminerCommand::RenewSlips(exam)),
                 "level 13|renew slips|test test-t||",
             ),
+            (
+                "1b 08 06746573742d75 0174 0162 3c 01 01 00 00",
+                Examiners(ExaminerCommand::CreateUnsupervised(new_test("test-u", ESHA))),
+                "level 13|create unsupervised test|test test-u of Esha||",
+            ),
         ],
         rows: &[
             "cd 805a31dee1a2a0d3, 01 01 0102 01 0100 09",
@@ -170,6 +177,7 @@ pub(crate) fn golden() -> Golden {
             "cf 00000001, 01 01",
             "d0 000186a1, 01 05 fd45a85ef692bf024c",
             "c6 805a31dee1a2a0d3, 01 c8",
+            "49 805a31dee1a2a0d3, 01",
             "df 0001 4c02bf92f65ea845, 01 c8 00",
         ],
     }

@@ -27,6 +27,9 @@ use crate::{
 /// district's nodes a quiet time for restarts and for a new log.
 pub const BATCH_MS_MAX: i64 = 12 * 3_600_000;
 
+/// The maximum time for which attempts at an unsupervised test may start.
+pub const WINDOW_MS_MAX: i64 = 14 * 24 * 3_600_000;
+
 /// The maximum number of a district's current tests and their sittings together. Each takes under 180 bytes in the
 /// message in which a node lists its documents, which leaves a third of that message to the board.
 const CURRENT_MAX: usize = 4000;
@@ -46,7 +49,35 @@ fn check_batch_length(opens: Instant, ends: Instant, duration_ms: u32) -> Result
     ))
 }
 
+/// Refuses the times of an unsupervised test unless its window is at most [`WINDOW_MS_MAX`], and an attempt with its
+/// extra time is no longer than a batch.
+pub fn check_window(window_ms: i64, duration_ms: i64) -> Result<(), Rejection> {
+    if window_ms <= WINDOW_MS_MAX && duration_ms <= BATCH_MS_MAX / 2 {
+        return Ok(());
+    }
+    Err(Rejection::NotPossible(
+        "an unsupervised test is open for at most 14 days, and gives at most 6 hours to answer; give fewer days or minutes"
+            .into(),
+    ))
+}
+
 impl State {
+    /// Refuses times that are too long for a sitting of `exam`. `more_ms` is the time that was added to every attempt.
+    fn check_length(
+        &self,
+        exam: Option<ExamId>,
+        (opens, closes): (Instant, Instant),
+        (duration_ms, more_ms): (u32, i64),
+    ) -> Result<(), Rejection> {
+        if exam.is_some_and(|exam| self.is_unsupervised(exam)) {
+            check_window(closes.since_ms(opens), i64::from(duration_ms) + more_ms)
+        } else if self.is_examiners_exam(exam) {
+            check_batch_length(opens, closes.plus_ms(more_ms), duration_ms)
+        } else {
+            Ok(())
+        }
+    }
+
     /// Refuses an examiner's command that would take room which is kept for the board.
     pub(super) fn check_examiners_room(&self, command: &Command, at: Instant) -> Result<(), Rejection> {
         let mut bounds = self.bounds_used_by(command).into_iter();
@@ -56,7 +87,9 @@ impl State {
             )));
         }
         let district = match command {
-            Command::Subject(SubjectCommand::Examiners(ExaminerCommand::Create(new))) => Some(new.district),
+            Command::Subject(SubjectCommand::Examiners(
+                ExaminerCommand::Create(new) | ExaminerCommand::CreateUnsupervised(new),
+            )) => Some(new.district),
             _ => self
                 .test_used_by(command, at)
                 .filter(|exam| adds_sitting(command) || !self.is_current_test(*exam))
@@ -146,7 +179,7 @@ impl State {
                 vec![people]
             }
             Command::Subject(SubjectCommand::Examiners(command)) => match command {
-                ExaminerCommand::Create(new) => {
+                ExaminerCommand::Create(new) | ExaminerCommand::CreateUnsupervised(new) => {
                     let count = registry.active.exam_count();
                     let nodes = self.nodes_at(new.district.into());
                     let logs = nodes.map(|(node, _)| self.logs_of(node).count()).max();
@@ -178,12 +211,10 @@ impl State {
         if let Command::Subject(SubjectCommand::Countersigned(wrapped)) = command {
             return self.check_planned_batch(wrapped.command());
         }
-        match command.plan() {
-            Some((new, _)) if self.is_examiners_exam(exam::name_in(&new.batch).map(ExamId::of)) => {
-                check_batch_length(new.opens, new.closes, new.duration_ms)
-            }
-            Some(_) | None => Ok(()),
-        }
+        command.plan().map_or(Ok(()), |(new, _)| {
+            let exam = exam::name_in(&new.batch).map(ExamId::of);
+            self.check_length(exam, (new.opens, new.closes), (new.duration_ms, 0))
+        })
     }
 
     /// Refuses new times that are too long for `held`, if it is a batch of an examiner's test.
@@ -193,10 +224,7 @@ impl State {
         (opens, closes): (Instant, Instant),
         duration_ms: u32,
     ) -> Result<(), Rejection> {
-        if self.is_examiners_exam(held.exam()) {
-            check_batch_length(opens, closes, duration_ms)?;
-        }
-        Ok(())
+        self.check_length(held.exam(), (opens, closes), (duration_ms, 0))
     }
 
     /// Refuses a resit or a change that would make a batch of an examiner's test too long. It runs at each approval,
@@ -204,11 +232,15 @@ impl State {
     pub(crate) fn check_changed_batch(&self, act: &Act, at: Instant) -> Result<(), Rejection> {
         let batch = |id: SittingId| {
             let original = self.original_of(id).ok();
-            original.filter(|one| self.is_examiners_exam(one.exam()))
+            original.filter(|one| self.is_examiners_exam(one.exam()) || self.is_unsupervised_sitting(one.id))
         };
         match act {
             Act::Resit(resit) => batch(resit.original).map_or(Ok(()), |original| {
-                check_batch_length(resit.opens, resit.closes, original.duration_ms)
+                self.check_length(
+                    original.exam(),
+                    (resit.opens, resit.closes),
+                    (original.duration_ms, 0),
+                )
             }),
             Act::ChangeSitting(asked)
                 if matches!(asked.change, Change::StartLate(_) | Change::MoreTime(_)) =>
@@ -219,7 +251,8 @@ impl State {
                 let plan = self.registry.plan_change(asked, &BTreeSet::new(), at)?;
                 let after = self.terms_after(original, &plan);
                 after.iter().try_for_each(|terms| {
-                    check_batch_length(terms.opens(), terms.ends(), original.duration_ms)
+                    let lengths = (original.duration_ms, terms.ends().since_ms(terms.closes()));
+                    self.check_length(original.exam(), (terms.opens(), terms.closes()), lengths)
                 })
             }
             _ => Ok(()),

@@ -385,7 +385,9 @@ fn things_of_subject(command: &SubjectCommand) -> Vec<Thing<'_>> {
     };
     match command {
         S::Exam(command) => things_of_exam(command),
-        S::Examiners(ExaminerCommand::Create(new)) => vec![New(Side::Examiner(new.owner))],
+        S::Examiners(ExaminerCommand::Create(new) | ExaminerCommand::CreateUnsupervised(new)) => {
+            vec![New(Side::Examiner(new.owner))]
+        }
         S::Examiners(ExaminerCommand::OwnBlob(_, side)) => vec![New(*side)],
         S::Examiners(ExaminerCommand::Draw(owner, sources, _)) => draw(Side::Examiner(*owner), sources),
         // The command itself refuses to replace the file of another's bank.

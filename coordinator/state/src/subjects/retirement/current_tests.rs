@@ -54,11 +54,12 @@ impl State {
 
     /// Builds the notice even of a retired test, so that a feed which is being sent meanwhile does not lack it.
     pub(crate) fn test_notice(&self, exam: ExamId) -> Option<TestNotice> {
-        Some(TestNotice::new(
-            self.is_examiners_exam(Some(exam)),
-            self.test(exam)?.options.closes_itself,
-            self.current_test(exam).and_then(|row| row.marks_url.clone()),
-        ))
+        Some(TestNotice {
+            is_walled: self.is_examiners_exam(Some(exam)),
+            closes_itself: self.test(exam)?.options.closes_itself,
+            is_unsupervised: self.is_unsupervised(exam),
+            marks_url: self.current_test(exam).and_then(|row| row.marks_url.clone()),
+        })
     }
 
     pub(crate) fn retired_tests(&self, district: DistrictId) -> Option<&(Revision, RetiredTests)> {

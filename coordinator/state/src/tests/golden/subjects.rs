@@ -148,7 +148,9 @@ fn apply_where_possible(state: &mut State, command: SubjectCommand) -> String {
         // An exam has only one first closing, and this is the second form of it.
         SubjectCommand::Closing(ClosingCommand::CloseWithScale(..)) => apply(&mut before_closing(), command),
         // The subject's other commands keep running at the level of their release.
-        SubjectCommand::Examiners(ExaminerCommand::RenewSlips(_)) => {
+        SubjectCommand::Examiners(
+            ExaminerCommand::RenewSlips(_) | ExaminerCommand::CreateUnsupervised(_),
+        ) => {
             let mut upgraded = state.clone();
             must_apply(&mut upgraded, Command::FinishUpgrade { level: 13 });
             apply(&mut upgraded, command)

@@ -122,6 +122,17 @@ impl Item {
 }
 
 impl Paper {
+    /// Makes each section's items follow each other, if the paper has several sections and would mix them.
+    pub fn keep_sections_together(&mut self) {
+        let has_several = self
+            .items
+            .windows(2)
+            .any(|pair| pair[0].section != pair[1].section);
+        if has_several && self.order == PaperOrder::Shuffled {
+            self.order = PaperOrder::Sections;
+        }
+    }
+
     /// Returns the paper's outline, which has none of its text. A node may know it before the release.
     pub fn outline(&self) -> Outline {
         Outline {

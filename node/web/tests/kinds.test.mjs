@@ -24,7 +24,7 @@ test("a paper of plain text in the first kinds loads nothing more", () => {
     { ...plain, kind: { choice: [option(1, { is_fixed: true })] } },
     { ...plain, kind: { choice: [option(1, { body: { en: ["x"] } })] } },
   ]) assert.equal(isRich({ items: [plain, item] }), true, JSON.stringify(item));
-  assert.equal(isRich({ items: [plain], order: "fixed" }), true);
+  assert.equal(isRich({ items: [plain], order: "sections" }), false);
 });
 
 test("items stand as the paper wants them", () => {

@@ -299,16 +299,20 @@ pub(crate) fn read_parts(request: &ImportPaper) -> Result<(Vec<Part>, Vec<InputE
     Ok((parts, input_errors(errors)))
 }
 
-/// Seals and publishes a paper under the next paper number, or as the next version of an earlier paper.
+/// Seals and publishes a paper under the next paper number, or as the next version of an earlier paper. A test's paper
+/// keeps each section's questions together.
 pub(crate) async fn publish(
     service: &Service,
     caller: &Caller,
-    (texts, keys): (Paper, KeySet),
+    (mut texts, keys): (Paper, KeySet),
     sealing: &Sealing,
 ) -> Result<PaperRef, ServiceError> {
     let side = service
         .centre
         .read(|state| sides::of_new(state, caller, sealing.version_of, sealing.side))?;
+    if side != Side::Board {
+        texts.keep_sections_together();
+    }
     let notes = notes_to_store(service, sealing, side);
     let _turn = service.caches.numbering_paper.lock().await;
     let mut number = service

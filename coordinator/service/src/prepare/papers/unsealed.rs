@@ -9,7 +9,10 @@ use ops_api::{
     prepare::papers::{ComparePaper, ExportPaper, ImportPaper},
 };
 use papers::{KeySet, difference::differences, medium_names};
-use protocol::ids::{KeyVersion, PaperRef};
+use protocol::{
+    ids::{KeyVersion, PaperRef},
+    paper::PaperOrder,
+};
 use state::{
     Command, State, SubjectCommand,
     examiners::{ExaminerId, Side},
@@ -120,7 +123,7 @@ impl Handler for ComparePaper {
             body: self.body,
         };
         let (mut parts, _) = blocking::run(move || read_parts(&import)).await??;
-        let file = parts
+        let mut file = parts
             .pop()
             .filter(|_| parts.is_empty())
             .ok_or_else(|| {
@@ -136,6 +139,10 @@ impl Handler for ComparePaper {
             .await?;
         let work = move || {
             let sealed = publish::opened(&service, paper)?;
+            let side = service.centre.read(|state| state.side_of_paper(paper));
+            if side != Side::Board && sealed.order == PaperOrder::Sections {
+                file.paper.keep_sections_together();
+            }
             let version = service.centre.read(|state| Some(state.paper(paper)?.key_version));
             let with = |version| {
                 let key = answer_key::of_version(&service, paper, version)?;

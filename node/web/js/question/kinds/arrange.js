@@ -3,6 +3,7 @@
 // The node gives a secret order of the items, and of options where an item is chosen from or put into an order. Where it
 // gives none (parts, rows, columns, words) the order follows from that secret one: the same at every node and after
 // every reload, another for each candidate.
+import { inPaperOrder } from "../order.js";
 
 /** @import {Choice, Paper, Place} from "../paper.js" */
 
@@ -23,17 +24,9 @@ export function spread(text) {
  * @param {Place[]} order
  * @returns {Required<Place>[]}
  */
-export function placesOf({ items, order: wanted }, order) {
+export function placesOf(paper, order) {
   const seed = spread(order.map((place) => [place.item, ...place.options]).join(";"));
-  const places = order.map((place) => ({ ...place, seed }));
-  const indexOf = new Map(items.map((item, index) => [item.no, index]));
-  const sections = [...new Set(items.map((item) => item.section))];
-  const sectionOf = new Map(items.map((item) => [item.no, sections.indexOf(item.section)]));
-  /** @param {{item: number}} place */
-  const section = ({ item }) => sectionOf.get(item) ?? 0;
-  if (wanted === "fixed") places.sort((one, other) => (indexOf.get(one.item) ?? 0) - (indexOf.get(other.item) ?? 0));
-  if (wanted === "sections") places.sort((one, other) => section(one) - section(other));
-  return places;
+  return inPaperOrder(paper, order.map((place) => ({ ...place, seed })));
 }
 
 /**

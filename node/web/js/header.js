@@ -18,6 +18,8 @@ export class Header {
   /** Whose page it is, in the place of the page's own name. @type {HTMLElement | null} */
   #badge = null;
   #own;
+  /** A test's part of the menu. While a test is open, that menu holds all tools. @type {HTMLElement | null} */
+  #ofScreen = null;
 
   /** @param {import("./app.js").App} app */
   constructor(app) {
@@ -27,6 +29,9 @@ export class Header {
     this.name = /** @type {Element} */ (document.querySelector("#bar .name"));
     this.#own = [...this.name.childNodes];
     for (const news of ["pointerdown", "focusin", "keydown"]) addEventListener(news, (event) => this.#closeMenu(/** @type {any} */ (event)));
+    this.tools.addEventListener("click", ({ target }) => {
+      if (/** @type {Element} */ (target).closest(".offers button")) this.#closeMenu(/** @type {any} */ ({ key: "Escape" }));
+    });
   }
 
   /**
@@ -73,19 +78,29 @@ export class Header {
     if (this.#badge !== badge) this.name.replaceChildren(...(badge ? [badge] : this.#own));
     this.#badge = badge;
     this.name.classList.toggle("named", badge !== null);
+    const ofScreen = (badge && app.visit?.room?.test?.menu) ?? null;
     const key = JSON.stringify(app.preferences);
-    if (tools.dataset.key === key) return;
+    if (tools.dataset.key === key && this.#ofScreen === ofScreen) return;
     tools.dataset.key = key;
+    this.#ofScreen = ofScreen;
+    document.documentElement.classList.toggle("test", ofScreen !== null);
     const focused = document.activeElement?.id;
     const isOpen = tools.querySelector("details")?.open;
-    tools.replaceChildren(this.#languageTool(), this.#displayTool(isOpen));
+    tools.replaceChildren(ofScreen ? "" : this.#languageTool(), this.#displayTool(isOpen));
     if (focused && tools.querySelector(`#${focused}`)) byId(focused).focus();
   }
 
   #languageTool() {
     const { say, language } = this.app;
     const option = (/** @type {string} */ each) => h("option", { value: each, lang: each, selected: each === language }, NAMES[each]);
-    const change = (/** @type {any} */ { target }) => this.app.prefer({ language: target.value });
+    const change = async (/** @type {any} */ { target }) => {
+      await this.app.prefer({ language: target.value });
+      // The screen was drawn anew, which closed the menu around this list.
+      const menu = byId("language").closest("details");
+      if (!menu) return;
+      menu.open = true;
+      byId("language").focus();
+    };
     const select = h("select", { id: "language", change }, Object.keys(NAMES).map(option));
     return h("label", {}, h("span", {}, say("language")), select);
   }
@@ -106,8 +121,8 @@ export class Header {
       change: ({ target }) => this.app.prefer({ isTimeHidden: target.checked }),
     });
     return h("details", { class: "menu", open: isOpen === true },
-      h("summary", { id: "display" }, say("display")),
-      h("div", { class: "menu-box" },
+      h("summary", { id: "display" }, say(this.#ofScreen ? "menu" : "display")),
+      h("div", { class: "menu-box" }, this.#ofScreen && [this.#ofScreen, this.#languageTool()],
         h("div", { class: "row", role: "group", "aria-label": say("letters") }, SIZES.map(sizeButton)),
         h("label", {}, h("span", {}, say("colours")), theme),
         h("label", { class: "check" }, hide, h("span", {}, say("hideTime")))));

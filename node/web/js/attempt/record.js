@@ -28,6 +28,7 @@
  * @property {string | null} [submission] the submission's identity, 32 hexadecimal digits
  * @property {number | null} [sealedAt] when the candidate confirmed the submission, in district time; 0 where that was unknown
  * @property {any} [submitted] the node's receipt
+ * @property {import("../exam/total.js").Total} [total] what a node told last of the provisional total
  * @property {number[]} seen
  * @property {number} position
  * @property {number | null} [lastItem] what was answered last at another device, until this one stands there

@@ -14,7 +14,9 @@ import { extensionWords } from "./words.js";
  * @import {PlayedAttempt, Player} from "./player.js"
  *
  * The page, also where no attempt is open. `call` names the text that calls the candidate back to their exams.
- * @typedef {Pick<Player, "say" | "language" | "saveAnswersFile"> & {attempt: PlayedAttempt | null, call?: string | null, goBack?: () => void}} Page
+ * @typedef {Pick<Player, "say" | "language" | "saveAnswersFile" | "test"> & {
+ *   attempt: PlayedAttempt | null, call?: string | null, goBack?: () => void,
+ * }} Page
  */
 
 /** @type {Record<Exclude<Line["kind"], "none">, string>} */
@@ -22,6 +24,9 @@ const TEXTS = { lost: "connectionLost", long: "connectionLong", back: "connectio
 
 /** So long it says what became of the answers file; later answers are not in it. */
 const FILE_MS = 30_000;
+
+/** Only the service worker can load the page without a node, and a browser allows none after a certificate's warning. */
+const canReload = () => Boolean(navigator.serviceWorker?.controller);
 
 class Banner {
   /** @type {Line} */
@@ -47,7 +52,7 @@ class Banner {
     if (kind !== "long" || now > (this.#file?.until ?? 0)) this.#file = null;
     this.#isSafe = kind === "lost" && areSafeHere(app.attempt?.answers.values() ?? []);
     const toAccept = app.attempt?.connection?.state === "ok" ? [] : nodesToAccept(this.#client, now);
-    const shown = JSON.stringify([kind, extendedMs, app.attempt?.isFrozen, this.#isSafe, this.#file, app.language, app.call, toAccept]);
+    const shown = JSON.stringify([kind, extendedMs, app.attempt?.isFrozen, this.#isSafe, this.#file, app.language, app.call, toAccept, canReload()]);
     if (shown === this.#shown) return;
     this.#shown = shown;
     const hadFocus = this.#box.contains(document.activeElement);
@@ -65,15 +70,18 @@ class Banner {
    * @param {number} extendedMs
    */
   #parts(app, kind, extendedMs) {
-    const { say, attempt } = app;
+    const { say, attempt, test } = app;
     if (app.call) return [h("p", { "data-call": true }, h("b", {}, say(app.call))), button("called", say("toExams"), () => app.goBack?.())];
     const parts = [];
     if (extendedMs > 0) parts.push(h("p", { "data-extended": true }, extensionWords(say, extendedMs)));
     if (kind === "none") return parts;
-    const advice = [kind === "long" && say("raiseHand"), kind !== "back" && say(attempt?.isFrozen ? "keepOpen" : "goOnAnswering")];
+    const advice = kind === "back" ? [] : [
+      kind === "long" && !test?.isUnsupervised && say("raiseHand"), say(attempt?.isFrozen ? "keepOpen" : "goOnAnswering"),
+      test && !canReload() && say("doNotReload"),
+    ];
     const line = [say(TEXTS[kind]), ...advice].filter(Boolean).join(" ");
     parts.push(h("p", { "data-connection": kind }, h("b", {}, line), this.#isSafe && h("span", {}, ` ${say("safeHere")}`)));
-    if (kind === "long") parts.push(button("save-file", say("saveFile"), () => this.#saveFile(app)));
+    if (kind === "long" && !test?.isUnsupervised) parts.push(button("save-file", say("saveFile"), () => this.#saveFile(app)));
     if (this.#file) parts.push(fileNote(say, this.#file.name));
     return parts;
   }

@@ -17,7 +17,7 @@ export function controls(player, act) {
   const review = button("review", say("review"), act.review);
   return {
     element: bottomBar(h("div", { class: "controls" }, next, mark, clear, previous, review)),
-    /** @param {{isMarked: boolean, isFrozen: boolean, isFirst: boolean}} now */
+    /** @param {{isMarked: boolean, isFrozen: boolean, isFirst: boolean, isLast: boolean}} now */
     update({ isMarked, isFrozen, isFirst }) {
       setText(mark, say(isMarked ? "unmark" : "mark"));
       mark.dataset.marked = String(isMarked);

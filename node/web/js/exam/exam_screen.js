@@ -14,6 +14,7 @@ import { openReading, showReading } from "./reading_screen.js";
 import { SavedLine } from "./saved_line.js";
 import { SectionBar } from "./section_bar.js";
 import { sectionsOf } from "./sections.js";
+import { testControls, testMenu } from "./test_controls.js";
 import { forgetTaken, keepTaken, takenFrom } from "./undo.js";
 import { watermarked } from "./watermark.js";
 import { draftWords, missingWords } from "./words.js";
@@ -85,13 +86,17 @@ class ExamScreen {
     this.seen = new Set(this.attempt.record.seen);
     const sections = sectionsOf(this.items, this.places);
     const go = (/** @type {number} */ position) => this.#leaveFor(() => this.show(position));
-    this.sections = new SectionBar(player, { sections, go });
-    this.overview = new Overview(player, { sections, go, read: (reading) => this.#leaveFor(() => this.#read(reading)) });
-    this.saved = new SavedLine(player);
-    this.controls = controls(player, {
-      next: () => this.#leaveFor(() => this.#goOn()), mark: () => this.#mark(), clear: () => this.#clear(),
+    const act = {
+      sections, go, next: () => this.#leaveFor(() => this.#goOn()), mark: () => this.#mark(), clear: () => this.#clear(),
       previous: () => go(this.position - 1), review: () => this.#leaveFor(() => player.openReview()),
-    });
+      read: (/** @type {import("./reading_screen.js").Reading} */ reading) => this.#leaveFor(() => this.#read(reading)),
+    };
+    this.saved = new SavedLine(player);
+    const light = player.test && testControls(player, act, this.saved.element);
+    this.controls = light ?? controls(player, act);
+    this.menu = light && testMenu(player, act, light.offered);
+    this.sections = light ? null : new SectionBar(player, act);
+    this.overview = light ? null : new Overview(player, act);
     this.dialog = confirmDialog(player.say, { does: "leave", question: "leaveSure", yes: "leaveYes", no: "leaveNo", main: "no" });
     // Whoever stays wants to correct it.
     this.dialog.element.addEventListener("close", () => {
@@ -106,10 +111,10 @@ class ExamScreen {
     this.missing = h("p", { class: "hint" });
     this.note = h("p", { class: "note", role: "status" });
     this.alert = h("div", {});
-    this.told = h("div", { class: "told" }, this.saved.element, this.missing, this.marked, this.undo);
+    this.told = h("div", { class: "told" }, !light && this.saved.element, this.missing, this.marked, this.undo);
     const article = h("article", { "data-view": "item" }, this.question, this.told, this.controls.element);
-    this.element = h("div", { class: "exam" },
-      h("div", {}, this.sections.element, this.alert, this.note, article, this.saved.voice), this.overview.element,
+    this.element = h("div", { class: !light && "exam" },
+      h("div", {}, this.sections?.element, this.alert, this.note, article, this.saved.voice), this.overview?.element,
       this.dialog.element);
   }
 
@@ -132,7 +137,7 @@ class ExamScreen {
     this.view = new QuestionView(this.player, {
       item, place, position: this.position, count: this.places.length, give: (response) => this.#respond({ response }),
       // The bar above says it where there is more than one.
-      section: this.sections.element ? undefined : item.section,
+      section: this.sections?.element ? undefined : item.section,
     });
     this.view.set(this.current.response);
     if (draft) this.view.restore(draft);
@@ -140,7 +145,8 @@ class ExamScreen {
     this.question.replaceChildren(...this.view.elements);
     setText(this.note, "");
     this.saved.restart();
-    this.overview.close();
+    this.overview?.close();
+    this.menu?.languages.replaceChildren(...this.view.languages);
     this.update();
     this.#toStart();
   }
@@ -203,7 +209,7 @@ class ExamScreen {
     this.leave();
     this.#respond({ marked: true });
     announce(this.player.say("marked"));
-    return this.#leaveFor(() => this.#goOn());
+    return this.player.test ? undefined : this.#leaveFor(() => this.#goOn());
   }
 
   #clear() {
@@ -225,7 +231,7 @@ class ExamScreen {
     if (taken.draft) this.view?.restore(taken.draft);
     this.#respond(taken);
     announce(this.player.say("undone"));
-    this.controls.element.querySelector("button")?.focus();
+    /** @type {HTMLElement | null} */ (this.controls.element.querySelector(".main:not([hidden])"))?.focus();
   }
 
   /** All that stands in the question, with what was typed just now. */
@@ -310,8 +316,8 @@ class ExamScreen {
   /** Shows what is held now. */
   update() {
     this.#updateQuestion();
-    this.sections.update(this.position);
-    this.overview.update(this.seen, this.position, this.#answers());
+    this.sections?.update(this.position);
+    (this.menu ?? this.overview)?.update(this.seen, this.position, this.#answers());
     this.player.showTrouble(this.alert);
   }
 
@@ -351,7 +357,7 @@ class ExamScreen {
   /** Takes the inputs away when the time is over, and gives them back when more was granted. */
   #freeze() {
     const { isFrozen } = this.attempt;
-    this.controls.update({ isMarked: this.current.marked, isFrozen, isFirst: this.position === 0 });
+    this.controls.update({ isMarked: this.current.marked, isFrozen, isFirst: this.position === 0, isLast: this.position === this.places.length - 1 });
     if (this.wasFrozen === isFrozen) return;
     const wasOpen = this.wasFrozen === false;
     this.wasFrozen = isFrozen;

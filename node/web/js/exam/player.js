@@ -54,6 +54,7 @@
  * @property {string} language the page's
  * @property {string} [medium] the registration's
  * @property {number} [watermark] the number that stands behind the questions
+ * @property {{isUnsupervised: boolean, menu: HTMLElement} | null} [test] a test has lighter screens, which fill their part of the bar's `menu`
  * @property {Paper} paper
  * @property {Place[]} places in the candidate's order
  * @property {Kinds | null} kinds what shows a paper that is not plain

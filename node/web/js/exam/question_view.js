@@ -40,6 +40,7 @@ export class QuestionView {
     this.shown = shown;
     this.box = h("div", {});
     this.changes = new SilentChanges(this.box);
+    this.languages = this.#languages() ?? [];
     this.elements = [...this.#head(), this.box];
     this.#draw();
   }
@@ -52,7 +53,7 @@ export class QuestionView {
       h("h1", { id: "place" }, say("question", { place: shown.position + 1, count: shown.count })),
       h("div", { class: "about" },
         section ? h("p", { class: "hint" }, sectionName(player, { name: section })) : null,
-        h("p", { class: "hint" }, marksWords(say, item)), this.#languages()),
+        h("p", { class: "hint" }, marksWords(say, item)), !player.test && this.languages),
     ];
   }
 

@@ -6,6 +6,7 @@ import { button, h, setText, show } from "../dom.js";
 import { isIndia, wallClock, zoneLabel } from "../zone.js";
 import { CLASS_WORDS } from "../words.js";
 import { fileOffer } from "./file_offer.js";
+import { totalView } from "./total.js";
 
 /** An answer that takes as long is worth a word. */
 const SLOW_MS = 2_000;
@@ -52,7 +53,7 @@ function showSealed(room) {
 function showReceived(room) {
   const { say, attempt } = room;
   const { submitted } = attempt.record;
-  const reached = reachedView(say);
+  const reached = reachedView(room);
   const late = h("p", { class: "sum", role: "status" });
   const uncounted = h("p", { class: "notice", role: "status", hidden: true });
   const file = fileOffer(say, attempt);
@@ -61,19 +62,26 @@ function showReceived(room) {
   // A locked computer does not print, and the candidate cannot take a file from the exam stick.
   const isOnStick = navigator.userAgent.includes("ParikshaStick/");
   const isLocked = isOnStick || isInSeb();
-  show(
-    h("h1", {}, say("receipt")),
-    h("p", {}, say(SUBMITTED_BY.get(submitted.receipt?.receipt?.by) ?? "submitted")), uncounted, file,
-    h("p", {}, say("reference")), h("p", { class: "reference", "data-reference": submitted.reference }, submitted.reference),
-    facts(room), reached.element, late,
-    submitted.marks_url ? h("p", { "data-view": "marks-at" },
-      say("marksAt"), " ", h("b", { dir: "ltr" }, new URL(submitted.marks_url, location.href).href)) : "",
-    h("p", { class: "hint no-print" }, say(isLocked ? "noteReference" : "receiptHint")),
-    h("div", { class: "row no-print" },
-      button("print", say("print"), () => print(), { class: "main", hidden: isLocked }),
-      button("save-receipt", say("saveReceipt"), () => saveAs(receiptFile(submitted)), { hidden: isOnStick }),
-      button("to-list", say("toList"), () => room.openSittings()), quit),
-  );
+  const by = SUBMITTED_BY.get(submitted.receipt?.receipt?.by);
+  const reference = h(room.test ? "b" : "p", { class: "reference", "data-reference": submitted.reference }, submitted.reference);
+  const keep = [
+    button("print", say("print"), () => print(), { class: !room.test && "main", hidden: isLocked }),
+    button("save-receipt", say("saveReceipt"), () => saveAs(receiptFile(submitted)), { hidden: isOnStick }),
+  ];
+  const goOn = [button("to-list", say("toList"), () => room.openSittings()), quit];
+  const row = (/** @type {HTMLElement[]} */ buttons) => h("div", { class: "row no-print" }, buttons);
+  if (room.test) {
+    show(h("div", { class: "ending" },
+      h("h1", {}, say("testSubmitted")), h("p", { class: "exam-title" }, attempt.record.title), by && h("p", {}, say(by)), uncounted, file,
+      room.test.isUnsupervised && totalView(room), reached.element, late, !isLocked && marksOffer(room), row(goOn),
+      h("details", {}, h("summary", {}, say("receipt"), " ", reference), facts(room), row(keep))));
+  } else {
+    show(
+      h("h1", {}, say("receipt")), h("p", {}, say(by ?? "submitted")), uncounted, file,
+      h("p", {}, say("reference")), reference, facts(room), reached.element, late,
+      h("p", { class: "hint no-print" }, say(isLocked ? "noteReference" : "receiptHint")), row([...keep, ...goOn]),
+    );
+  }
   const changed = () => {
     reached.update(attempt.record.submitted.delivered);
     const { waiting } = attempt.connection;
@@ -84,11 +92,23 @@ function showReceived(room) {
     const places = items.flatMap((item, at) => (attempt.answers.get(item)?.problem ? [at + 1] : [])).join(", ");
     setText(uncounted, places && say("notCounted", { places }));
     uncounted.hidden = places === "";
-    file.hidden = places === "";
+    file.hidden = places === "" || room.test?.isUnsupervised === true;
     quit.hidden = attempt.hasUnsent || places !== "";
   };
   changed();
   return { changed };
+}
+
+/**
+ * The way to the page of marks, if the test has one.
+ * @param {import("./room.js").Room} room
+ */
+function marksOffer({ say, attempt, visit }) {
+  const url = visit.marksUrl(attempt.record.submitted.marks_url);
+  return url && [
+    button("marks", say("seeMarks"), () => visit.openMarks(url).catch(visit.fault), { class: "main no-print" }),
+    h("p", { class: "hint", "data-view": "marks-at" }, say("marksAt")),
+  ];
 }
 
 /** @param {import("./room.js").Room} room */
@@ -109,16 +129,16 @@ function facts({ say, attempt, session, language }) {
 
 /**
  * Where the submission has arrived: the district has it, or there would be no receipt.
- * @param {(name: string) => string} say
+ * @param {import("./room.js").Room} room
  */
-function reachedView(say) {
+function reachedView({ say, test }) {
   const step = (/** @type {string} */ name) => h("span", { class: "step", "data-reached": name });
   const district = step("district");
   const centre = step("centre");
   setText(district, `✓ ${say("atDistrict")}`);
   const words = h("p", { class: "safety", role: "status" });
   return {
-    element: h("div", { class: "reached" }, !CLASS_WORDS && h("p", { "aria-hidden": "true" }, district, centre), words),
+    element: h("div", { class: "reached" }, !test && !CLASS_WORDS && h("p", { "aria-hidden": "true" }, district, centre), words),
     /** @param {boolean} isDelivered */
     update(isDelivered) {
       setText(centre, `${isDelivered ? "✓" : "…"} ${say("atCentre")}`);

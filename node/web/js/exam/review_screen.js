@@ -45,8 +45,10 @@ class ReviewScreen {
     this.sum = h("p", { role: "status", class: "sum" });
     this.trouble = h("div", {});
     this.status = h("div", { role: "status" });
-    this.palette = new PaletteView(player, { sections, heading: "h3", go: (position) => player.openItem(position) });
-    this.submit = button("submit", say("submit"), () => this.dialog.open(this.#totals(), () => this.#handIn()), { class: "main" });
+    const grouped = player.test ? sectionsOf(new Map(), places) : sections;
+    this.palette = new PaletteView(player, { sections: grouped, heading: "h3", go: (position) => player.openItem(position) });
+    const submit = () => (player.test ? this.#handIn() : this.dialog.open(this.#totals(), () => this.#handIn()));
+    this.submit = button("submit", say(player.test ? "submitTest" : "submit"), submit, { class: "main" });
     this.back = button("back", say("back"), () => player.openItem(attempt.record.position));
     this.dialog = confirmDialog(say, { does: "submit", question: "submitSure", yes: "submitYes", no: "submitNo", main: "yes" });
     const drafts = draftPlaces(attempt, places).join(", ");
@@ -58,15 +60,42 @@ class ReviewScreen {
     this.missing = missing && say("reviewMissing", { places: missing });
     const { unheardSince } = attempt.record;
     this.takenOver = unheardSince ? say("reviewTakenOver", { time: hourOf(unheardSince) }) : "";
-    this.elements = [
-      h("h1", {}, say("reviewTitle")), this.trouble, this.status,
-      this.drafts && h("p", { class: "error" }, this.drafts), this.missing && h("p", { class: "notice" }, this.missing),
+    this.open = h("p", { "data-open": true });
+    const warnings = [
+      this.trouble, this.status, this.drafts && h("p", { class: "error" }, this.drafts), this.missing && h("p", { class: "notice" }, this.missing),
       this.takenOver && h("p", { class: "notice" }, this.takenOver),
-      h("p", { class: "notice" }, say("reviewHint")),
+    ];
+    this.elements = player.test ? this.#ofTest(warnings) : [
+      h("h1", {}, say("reviewTitle")), ...warnings, h("p", { class: "notice" }, say("reviewHint")),
       h("div", { "data-view": "review" }, this.legend.element), this.#table(), this.sum,
       h("h2", {}, say("reviewItems")), ...this.palette.elements,
       bottomBar(h("div", { class: "controls" }, this.submit, this.back)), this.dialog.element,
     ];
+  }
+
+  /**
+   * A test asks once, on this screen. Its button is not where "Next" and "Finish" were, so one tap too many hands nothing in.
+   * @param {(Node | string)[]} warnings
+   */
+  #ofTest(warnings) {
+    const { say, test } = this.player;
+    return [
+      h("div", { class: "ending", "data-view": "review" }, h("h1", {}, say("submitAsk")), warnings, this.sum, this.open, this.palette.elements,
+        h("p", {}, say(test?.isUnsupervised ? "submitFinal" : "reviewHint")), this.submit),
+      bottomBar(h("div", { class: "one-row" }, this.back)),
+    ];
+  }
+
+  /** A test names the questions that are unanswered or marked, and offers only those. */
+  #updateTest() {
+    const { say, attempt: { answers } } = this.player;
+    const places = this.items.flatMap((item, at) => (answers.get(item)?.response == null ? [at + 1] : []));
+    setText(this.sum, say("answeredOf", { answered: this.items.length - places.length, count: this.items.length }));
+    setText(this.open, places.length > 0 ? say("stillOpen", { places: places.join(", ") }) : "");
+    this.open.classList.toggle("notice", places.length > 0);
+    this.palette.buttons.forEach((each, at) => {
+      /** @type {HTMLElement} */ (each.parentElement).hidden = !places.includes(at + 1) && !answers.get(this.items[at])?.marked;
+    });
   }
 
   /** How many questions of each section are in each state. */
@@ -103,7 +132,8 @@ class ReviewScreen {
       const cells = STATES.map((state) => h("td", {}, String(all[state])));
       row.replaceChildren(h("th", { scope: "row" }, sectionName(player, section)), ...cells);
     }
-    setText(this.sum, sumWords(player.say, safetyCounts(player.attempt.answers.values())));
+    if (player.test) this.#updateTest();
+    else setText(this.sum, sumWords(player.say, safetyCounts(player.attempt.answers.values())));
     player.showTrouble(this.trouble);
     this.freeze();
   }

@@ -6,6 +6,7 @@ import { isInSeb, quitSeb } from "../device/seb.js";
 import { Problem, signInNotice } from "../district/problems.js";
 import { announce, h } from "../dom.js";
 import { showPhoto } from "../lobby/photo.js";
+import { inPaperOrder } from "../question/order.js";
 import { showExam } from "./exam_screen.js";
 import { saveAnswersFile } from "./file_offer.js";
 import { askBeforeGoingBack } from "./going_back.js";
@@ -34,6 +35,7 @@ export class Room {
     this.attempt = attempt;
     this.paper = /** @type {import("../question/paper.js").Paper} */ (paper);
     this.kinds = kinds ?? null;
+    this.test = visit.test ? { isUnsupervised: visit.test.unsupervised, menu: h("div", { class: "of-screen" }) } : null;
     this.#coming = coming;
     this.#stage = this.#stageNow;
   }
@@ -54,8 +56,9 @@ export class Room {
     return this.visit.session;
   }
 
+  /** An unsupervised test does not pretend to stop cheating. */
   get watermark() {
-    return this.attempt.record.candidate;
+    return this.test?.isUnsupervised ? undefined : this.attempt.record.candidate;
   }
 
   /** Whether it is on the screen, and not handed in. */
@@ -66,7 +69,7 @@ export class Room {
   /** The places in the order in which this candidate meets them. */
   get places() {
     const { order = [] } = this.attempt.record;
-    return this.kinds?.placesOf(this.paper, order) ?? order;
+    return this.kinds?.placesOf(this.paper, order) ?? (this.paper ? inPaperOrder(this.paper, order) : order);
   }
 
   /** The candidate's photo where there is room for it, for whoever walks by and compares. */
@@ -131,6 +134,7 @@ export class Room {
 
   #toView() {
     const { attempt, visit } = this;
+    this.test?.menu.replaceChildren();
     if (attempt.isSubmitted || attempt.isSealed) return visit.to(() => showReceipt(this));
     askBeforeGoingBack(this);
     if (!this.paper) return visit.to(() => showPaperComing(this));

@@ -8,6 +8,11 @@ import { draftWords, safetyWords } from "./words.js";
 const SETTLED_MS = 1_000;
 /** What is told aloud: the centre's word comes seconds later and would only interrupt. */
 const TOLD = new Set(["device", "node", "district", "refused", "draft"]);
+/**
+ * A test says it in few words, which stay the same once a server has the answer.
+ * @type {Record<string, string>}
+ */
+const IN_TEST = { safeDevice: "savedHere", safeNode: "saved", safeDistrict: "saved", safeCentre: "saved" };
 
 export class SavedLine {
   #since = 0;
@@ -20,6 +25,9 @@ export class SavedLine {
     this.element = h("p", { class: "safety" });
     this.voice = h("p", { class: "unseen", role: "status" });
   }
+
+  /** @type {import("../question/ask.js").Say} */
+  #say = (name, values) => this.player.say((this.player.test && IN_TEST[name]) || name, values);
 
   /** Another question is shown. */
   restart() {
@@ -46,7 +54,7 @@ export class SavedLine {
   update(answer, { isDraft, taken }) {
     this.element.classList.toggle("empty", answer?.response === null);
     if (isDraft) this.#show("draft", draftWords(this.player.say, answer));
-    else this.#show(safety(answer), safetyWords(this.player.say, answer, taken));
+    else this.#show(safety(answer), safetyWords(this.#say, answer, taken));
   }
 
   /**

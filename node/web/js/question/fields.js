@@ -29,15 +29,15 @@ export function paperText(paper, text, language) {
 }
 
 /**
- * Whether a paper needs what is in kinds/: it has formatted texts, formulas, right-to-left text, other kinds, or an order of its own.
- * @param {Pick<Paper, "items" | "order">} paper
+ * Whether a paper needs what is in kinds/: it has formatted texts, formulas, right-to-left text, other kinds, or options in a fixed order.
+ * @param {Pick<Paper, "items">} paper
  */
-export function isRich({ items, order }) {
+export function isRich({ items }) {
   const isPlain = (/** @type {Item} */ { kind, body, stimulus, is_fixed: isFixed }) => {
     const options = kind === "number" ? [] : kind.choice ?? kind.choices;
     return options?.every((option) => !option.body && !option.is_fixed) && !body && stimulus == null && !isFixed;
   };
-  if ((order ?? "shuffled") !== "shuffled" || !items.every(isPlain)) return true;
+  if (!items.every(isPlain)) return true;
   const texts = JSON.stringify(items);
   return SMALL_SIGNS.test(texts) || isBidirectional(texts);
 }
@@ -109,11 +109,12 @@ export function optionsField({ name, list, show, give }, options, { kind, prompt
  */
 function numberField(ask) {
   const { say, label, isInline } = ask;
-  const { input, told, ...field } = numberInput(ask);
+  const { input, minus, told, ...field } = numberInput(ask);
   const words = h("span", { class: isInline && "unseen" }, label ?? say("typeNumber"));
   told.lang = pageLanguage();
+  const signed = [h("label", { class: isInline ? "inline" : "number", lang: !label && told.lang }, words, input), minus];
   return {
-    ...field, kind: "number", elements: [h("label", { class: isInline ? "inline" : "number", lang: !label && told.lang }, words, input), told],
-    freeze: freezeAll([input]),
+    ...field, kind: "number", elements: isInline ? [...signed, told] : [h("div", { class: "signed" }, signed), told],
+    freeze: freezeAll([input, minus]),
   };
 }

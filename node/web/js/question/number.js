@@ -1,6 +1,7 @@
 // Numbers as people type them: a field for one, and what is meant by what stands in it. A node takes digits with a point alone.
-import { h, setText } from "../dom.js";
+import { button, h, setText } from "../dom.js";
 import { NUMBER_CHARS_MAX, plainDigits } from "./response.js";
+import { pageLanguage } from "./voice.js";
 
 /** @import {ItemResponse} from "./response.js" */
 
@@ -58,6 +59,22 @@ export function understoodAs(typed, meant, say, sign = ".") {
   const shown = (/** @type {string} */ one) => one.replace(".", sign);
   if (other !== meant) return say("numberOr", { number: shown(String(Number(meant))), other: shown(String(Number(other))) });
   return shown(meant) === typed.trim() ? "" : say("numberAs", { number: shown(meant) });
+}
+
+/**
+ * The key that gives a number the other sign. An iPhone's decimal keypad has no minus, so the style shows this on every touch screen.
+ * @param {HTMLInputElement} input
+ * @param {import("./ask.js").Say} say
+ */
+function minusKey(input, say) {
+  const press = () => {
+    input.value = input.value.replace(/^\s*([-−–])?\+?/u, (_, minus) => (minus ? "" : "-"));
+    input.focus();
+    input.dispatchEvent(new Event("input", { bubbles: true }));
+  };
+  // The field keeps the focus, so that the keypad stays open.
+  const mousedown = (/** @type {Event} */ event) => event.preventDefault();
+  return button("minus", "+/−", press, { class: "minus", dir: "ltr", lang: pageLanguage(), "aria-label": say("otherSign"), mousedown });
 }
 
 /**
@@ -120,7 +137,7 @@ export function numberInput({ name, say, give, paper: { languages }, language },
   }
 
   return {
-    input, told, put: show, clear: () => show(null),
+    input, minus: minusKey(input, say), told, put: show, clear: () => show(null),
     /** @param {ItemResponse | null} response */
     set: (response) => {
       // What somebody types is newer.

@@ -102,11 +102,12 @@ export function sliderField(ask) {
     give(null);
   } }, say("sliderClear"));
   const scaleLine = h("div", { class: "scale", dir: "ltr" }, h("span", {}, slider.from), range, h("span", {}, slider.to), told);
+  const field = h("label", { class: "number" }, h("span", {}, label ?? say("sliderType")), typed.input);
   return {
     kind: "slider", prompt: words, set, clear, draft: typed.draft, restore: typed.restore,
-    elements: [scaleLine, h("label", { class: "number" }, h("span", {}, label ?? say("sliderType")), typed.input), typed.told, remove],
+    elements: [scaleLine, h("div", { class: "signed" }, field, Number(slider.from) < 0 && typed.minus), typed.told, remove],
     freeze: (isFrozen) => {
-      for (const each of [range, typed.input, remove]) each.disabled = isFrozen;
+      for (const each of [range, typed.input, typed.minus, remove]) each.disabled = isFrozen;
     },
   };
 }

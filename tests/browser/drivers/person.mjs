@@ -153,7 +153,7 @@ export class Person {
       case "instructions":
         return this.begins();
       case "item":
-        return this.press("[data-do=review]");
+        return this.finishes();
       case "review":
         return wanted.includes("item") ? this.press("[data-do=back]") : this.submits();
       default:
@@ -190,13 +190,25 @@ export class Person {
     await this.press("[data-do=begin]");
   }
 
-  /** Presses "Submit" and, when asked whether that is meant, "Yes". */
+  /** Opens the review. Before a test's last question, the way there is in the menu. */
+  async finishes() {
+    if (await this.#locator("[data-do=review]").isVisible()) return this.press("[data-do=review]");
+    if ((await this.page.locator(".menu[open]").count()) === 0) await this.press("#display");
+    return this.press("[data-do=finish]");
+  }
+
+  /** Presses "Submit" and, when asked whether that is meant, "Yes". A test does not ask again. */
   async submits() {
+    if (await this.#isInTest()) return void (await this.press("[data-do=submit]"));
     if ((await this.page.locator("dialog[open]").count()) === 0) await this.press("[data-do=submit]");
     await this.press("dialog[open] button.main");
   }
 
   // === The exam
+
+  async #isInTest() {
+    return (await this.page.locator("html.test").count()) > 0;
+  }
 
   /** How many questions there are. */
   async count() {
@@ -254,7 +266,7 @@ export class Person {
   /** Opens a question by the palette; unfolds it first where it is folded. */
   async opens(place) {
     const cell = this.page.locator(".palette button").filter({ hasText: new RegExp(`^\\s*${place}(?!\\d)`, "u") }).first();
-    if (!(await cell.isVisible())) await this.press("[data-do=palette]");
+    if (!(await cell.isVisible())) await this.press((await this.#isInTest()) ? "#display" : "[data-do=palette]");
     await this.hands.press(this.page, cell);
     await this.page.waitForFunction((wanted) => document.querySelector("article h1")?.textContent.match(/\d+/u)?.[0] === wanted, String(place));
   }

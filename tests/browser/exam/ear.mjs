@@ -1,8 +1,10 @@
-// A candidate who cannot see sits a whole exam with Orca, by keys alone. She finds each control by what Orca says, and the test judges what
-// was spoken. The page is only asked when a screen has come. `tests/run ear` runs it. Plans its own exam. Settings: see drivers/hall.mjs.
+// A candidate who cannot see sits a test and a whole exam with Orca, by keys alone. She finds each control by what Orca says, and the script
+// judges what was spoken. The page is only asked when a screen has come. `tests/run ear` runs it. Plans its own exams.
+// Settings: see drivers/hall.mjs.
 import { test } from "node:test";
 import { DISTRICT, NODE, addressOf, board, fileWith, killNode, register, startNode, tellOfNobody } from "../drivers/hall.mjs";
 import { withOrca } from "../drivers/orca.mjs";
+import { plansTest } from "../drivers/unsupervised.mjs";
 import { eventually } from "../drivers/waiting.mjs";
 
 const WHO = { candidate: "920001", code: "7K2M-9QXD-4HTB-6WRC" };
@@ -12,6 +14,10 @@ const PAPER = `key,stem,a,b
 A,Which river flows through Nashik?,Godavari,Krishna
 A,What is $x^2 + 1$ if x is 3?,ten,seven
 A,Which gas do leaves give off by day?,Oxygen,Helium
+`;
+const TEST_PAPER = `section,key,stem,a,b
+Rivers,A,Which river flows through Nashik?,Godavari,Krishna
+Air,A,Which gas do leaves give off by day?,Oxygen,Helium
 `;
 
 async function plansExam() {
@@ -115,6 +121,51 @@ async function submits(desk) {
   await reads(listener, /Your exam is submitted/u);
   await reads(listener, new RegExp(await page.locator("[data-reference]").innerText(), "u"));
 }
+
+/** Tabs to the first option, and goes on with the arrow key until `option` is chosen. A test shuffles its options. */
+async function chooses({ page, listener }, option) {
+  listener.step(`Chooses "${option}"`);
+  await listener.pressUntil("Tab", /radio button/u);
+  const wanted = page.getByRole("radio", { name: option });
+  await listener.press((await wanted.evaluate((input) => input === document.activeElement)) ? "space" : "Right");
+  await page.getByRole("status").getByText("Saved", { exact: true }).waitFor();
+  await listener.hears("Saved");
+}
+
+async function marksInTheMenu({ listener }) {
+  listener.step("Goes back to the menu, and opens it");
+  await listener.pressUntil("shift+Tab", /Menu/u);
+  await listener.press("Return");
+  await listener.pressUntil("Tab", /Mark for review.* push button/u);
+  listener.step("Marks the question");
+  await listener.press("Return");
+  await listener.hears("Marked for review");
+}
+
+async function sitsTest(desk, link) {
+  const { page, listener } = desk;
+  listener.step("Opens her link");
+  await page.goto(link);
+  await page.bringToFront();
+  await page.locator("[data-do=begin]").waitFor();
+  await listener.hears(/Science.*/u);
+  await presses(desk, "Start", "Question 1 of 2");
+  await reads(listener, /Which river flows through Nashik/u);
+  await chooses(desk, "Godavari");
+  await marksInTheMenu(desk);
+  await presses(desk, "Next", "Question 2 of 2");
+  await presses(desk, "Finish", "Submit your test?");
+  await reads(listener, /Questions without an answer: 2/u);
+  await reads(listener, /This is final/u);
+  await presses(desk, "Submit", "Your test is submitted");
+  await page.locator("[data-total=ready]").waitFor();
+  await listener.hears("Your provisional total 1 out of 2");
+}
+
+test("a test is sat by ear, from the link to the total", async () => {
+  const link = await plansTest("by-ear", "Meera Kale", TEST_PAPER);
+  await withOrca((desk) => sitsTest(desk, link));
+});
 
 test("a whole exam is sat by ear", async () => {
   await plansExam();

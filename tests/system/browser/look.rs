@@ -14,6 +14,7 @@ async fn browser_finds_every_screen_accessible_in_every_language_and_theme() -> 
     }
     let hall = Hall::open(ONE_NODE).await?;
     println!("{}", hall.run("exam/look/axe.mjs", &[]).await?);
+    println!("{}", hall.run("exam/look/light.mjs", &[]).await?);
     Ok(())
 }
 

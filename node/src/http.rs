@@ -28,6 +28,7 @@ mod routes;
 mod stream;
 #[cfg(test)]
 mod tests;
+mod totals;
 mod whereabouts;
 
 use std::{

@@ -64,6 +64,7 @@ pub mod sitting;
 pub mod telephone;
 pub mod time;
 pub mod token;
+pub mod total;
 pub mod watermark;
 pub mod wire;
 pub mod witness;

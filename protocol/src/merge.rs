@@ -9,6 +9,7 @@
 //! hand-in at the deadline freezes nothing. Answers' timestamps are used in only one case: to decide whether an answer
 //! that the hand-in did not know of was given before it.
 
+mod as_handed_in;
 mod counting;
 mod handed_in;
 mod item;

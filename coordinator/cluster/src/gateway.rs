@@ -23,6 +23,7 @@ mod renewal;
 mod ship;
 mod throttle;
 mod ticks;
+mod totals;
 mod web;
 mod whereabouts;
 
@@ -53,6 +54,7 @@ use crate::{
 };
 use metrics::{Counted, GatewayMetrics};
 pub use ship::entries;
+pub use totals::TotalsRequest;
 
 const STILL_MEMBER_EVERY: Duration = Duration::from_secs(1);
 
@@ -112,6 +114,7 @@ struct Inner {
     pieces: blob::Pieces,
     throttle: throttle::Throttle,
     ticks: ticks::Ticks,
+    totals: totals::Queue,
     /// Rate-limits each node's [`whereabouts`] queries.
     questions: RateLimiter<NodeId>,
     bundle_requests: RateLimiter<NodeId>,
@@ -157,6 +160,7 @@ impl Gateway {
             metrics: GatewayMetrics::register(metrics),
             pool: pool::Pool::new(),
             ticks: ticks::Ticks::new(tokio::time::Instant::now()),
+            totals: totals::Queue::new(),
             pieces: blob::Pieces::default(),
             questions: RateLimiter::new(60_000),
             bundle_requests: RateLimiter::new(60_000),
@@ -290,6 +294,7 @@ impl Gateway {
             Open::Whereabouts { candidate, code_hash } => {
                 self.whereabouts(node, (candidate, code_hash), stream).await
             }
+            Open::Totals(attempts) => self.totals(node, attempts, stream).await,
             Open::Move(place) => self.move_node(node, remote, *place, stream).await,
             Open::Certificates(used) => self.note_certificates(node, used, stream).await,
             Open::WebRequest(request) => self.note_web_request(node, request, stream).await,

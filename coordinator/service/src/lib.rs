@@ -183,6 +183,7 @@ impl Service {
         tasks.spawn("round-planner", planner);
         let issuer = programmes::certificates::issuer::run(service.clone(), tasks.child_token());
         tasks.spawn("certificate-issuer", issuer);
+        tasks.spawn_endless("totals", mark::totals::run(service.clone()));
         tasks.spawn("sheet-writer", sheets.run(tasks.child_token()));
         service
     }

@@ -14,3 +14,4 @@ pub(crate) mod rulings;
 pub(crate) mod scripts;
 pub(crate) mod sitting_key;
 pub(crate) mod stored_scores;
+pub(crate) mod totals;

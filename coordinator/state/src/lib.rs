@@ -265,6 +265,7 @@ storage::any_table::tables! {
         class_lists: class_lists::ClassLists = class_lists::ClassLists::new(),
         zones: zone::Zones = zone::Zones::new(),
         held_marks: held_marks::HeldMarks = held_marks::HeldMarks::new(),
+        final_hand_ins: subjects::final_hand_ins::FinalHandIns = subjects::final_hand_ins::FinalHandIns::new(),
         rulings: rulings::Rulings = rulings::Rulings::new(),
         officer_resets: officer_resets::OfficerResets = officer_resets::OfficerResets::new(),
         programmes: programmes::Programmes = programmes::Programmes::new(),

@@ -15,6 +15,7 @@ pub mod differences;
 pub mod exam;
 mod examiner_id;
 pub mod examiners;
+pub(crate) mod final_hand_ins;
 pub mod hall_codes;
 pub mod held_marks;
 pub mod histories;

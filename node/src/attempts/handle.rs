@@ -11,6 +11,7 @@ mod given;
 mod incident;
 mod needs;
 mod reopen;
+mod total;
 mod unlock;
 
 use std::sync::Arc;
@@ -272,6 +273,8 @@ impl Attempts {
         key: AttemptKey,
         request: SubmitRequest,
     ) -> Result<HandedIn, Failure<SubmitRefusal>> {
+        let id = self.submission_id(key, request.id);
+        let request = SubmitRequest { id, ..request };
         let (slot, turn) = self.turn_of(key).await;
         let when = self.when();
         let outcome = slot

@@ -17,6 +17,7 @@ use super::{
         attempt,
         heartbeat::{self, Heartbeat, HeartbeatReply},
         notices, papers, photo, receipts, responses, sign_in, sittings, start, submit,
+        total::{self, TotalReply},
     },
     route::Route,
 };
@@ -34,6 +35,7 @@ pub fn routes() -> impl Iterator<Item = Route> {
         .into_iter()
         .chain(before_the_exam())
         .chain(during_the_exam())
+        .chain([after_the_exam()])
 }
 
 fn without_token() -> [Route; 3] {
@@ -153,6 +155,18 @@ fn during_the_exam() -> [Route; 5] {
                  attempt went on at another device, and is submitted there.",
             ),
     ]
+}
+
+fn after_the_exam() -> Route {
+    Route::get("get_total", "/attempt/total", total::total)
+        .summary("Get my provisional total in an unsupervised test, after my own hand-in")
+        .description(
+            "Ask again while the state is `waiting`: the main server scores the hand-in once it has arrived there. A sign-in by \
+             a link for one test gets a total only for an attempt that it started or continued.",
+        )
+        .returns::<TotalReply>()
+        .writes()
+        .in_district()
 }
 
 pub fn document() -> String {

@@ -14,7 +14,7 @@ use protocol::{
 
 use super::{
     Settings, admission::Admission, limiter::Limiter, metrics::HttpMetrics, problem::Problem,
-    whereabouts::SeatFinder,
+    totals::TotalFetcher, whereabouts::SeatFinder,
 };
 use crate::{
     attempts::{
@@ -38,6 +38,7 @@ pub struct Backend {
     photos: Option<Photos>,
     hall: Option<Service>,
     seat_finder: Option<Arc<SeatFinder>>,
+    total_fetcher: Option<Arc<TotalFetcher>>,
     contacts: FirstContacts,
 }
 
@@ -81,6 +82,7 @@ impl Backend {
             photos: None,
             hall: None,
             seat_finder: None,
+            total_fetcher: None,
             contacts: FirstContacts::default(),
         }
     }
@@ -111,10 +113,11 @@ impl Backend {
         }
     }
 
-    /// Enables asking the centre where a candidate who is unknown here is seated.
+    /// Enables asking the centre where a candidate who is unknown here is seated, and for totals.
     #[must_use]
     pub fn with_uplink(self, uplink: Uplink) -> Self {
         Self {
+            total_fetcher: Some(Arc::new(TotalFetcher::new(uplink.clone()))),
             seat_finder: Some(Arc::new(SeatFinder::new(uplink))),
             ..self
         }
@@ -132,6 +135,10 @@ impl Backend {
 
     pub(super) fn seat_finder(&self) -> Option<&SeatFinder> {
         self.seat_finder.as_deref()
+    }
+
+    pub(super) fn total_fetcher(&self) -> Option<&TotalFetcher> {
+        self.total_fetcher.as_deref()
     }
 
     /// Removes and returns the hall service. Only the router needs it, and each request clones the rest of the backend.

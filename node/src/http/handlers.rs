@@ -11,6 +11,7 @@ pub mod sign_in;
 pub mod sittings;
 pub mod start;
 pub mod submit;
+pub mod total;
 
 use daemon::local_portal::PREFIX;
 use protocol::{ids::SittingId, receipt::SignedReceipt, receipt_text::ReceiptForm};

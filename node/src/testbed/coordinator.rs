@@ -166,6 +166,7 @@ async fn serve_link(connection: Connection, held: Arc<Mutex<Contents>>) {
                         | Open::IntroduceAt(_)
                         | Open::Unused
                         | Open::Bundle
+                        | Open::Totals(_)
                         | Open::Move(_)
                         | Open::Lost(_)
                         | Open::Certificates(_)

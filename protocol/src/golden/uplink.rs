@@ -70,6 +70,7 @@ fn of_sites() -> Vec<(&'static str, centre::Open)> {
             },
         ),
         ("0e", centre::Open::Bundle),
+        ("0f00", centre::Open::Totals(Vec::new())),
     ]
 }
 

@@ -12,7 +12,7 @@ use crate::{
     cluster::SignedEndorsement,
     feed::{DocumentKey, FeedEntry, HeldDocument, NodeEntry},
     hash::Hash,
-    ids::{CandidateId, LogId, NodeId, Revision, Sequence, SittingId},
+    ids::{AttemptKey, CandidateId, LogId, NodeId, Revision, Sequence, SittingId},
     site::SiteInfo,
     sitting::Sitting,
     time::Instant,
@@ -78,6 +78,9 @@ pub enum Open {
     /// Requests a [bundle](crate::bundle) of the node's site without the sealed papers, to pass on to a peer that
     /// cannot reach the centre. The coordinator sends [`BlobAnswer`]s until its end.
     Bundle = 14,
+    /// Asks for the totals of at most [`crate::total::TOTALS_MAX`] attempts in unsupervised tests. Answered by a `Vec`
+    /// of [`crate::total::Total`] in the same order.
+    Totals(Vec<AttemptKey>) = 15,
 }
 
 /// The maximum number of sittings in one [`Open::Lost`].

@@ -221,6 +221,7 @@ impl State {
             }
             _ => self
                 .check_exam_act(act)
+                .and_then(|()| self.check_final_hand_ins(act))
                 .and_then(|()| self.registry.check_act(act, at))
                 .and_then(|()| self.check_changed_batch(act, at)),
         }

@@ -309,10 +309,13 @@ impl ReconciliationDraft {
         let counted = on_sheet.as_ref().unwrap_or(recorded);
         let counts = self.district(district);
         if !recorded.digests.contains(&counted.digest(LatePolicy::InTimeOnly)) {
-            counts.differs(
-                id,
-                "has answers that arrived after the closing; they count only by an exception",
-            );
+            let what = match state.final_hand_in(key) {
+                Some(_) => {
+                    "has other answers than those of their final hand-in; they are kept, and do not count"
+                }
+                None => "has answers that arrived after the closing; they count only by an exception",
+            };
+            counts.differs(id, what);
         }
         counts.submitted += u64::from(started && summary.is_submitted);
         match score {

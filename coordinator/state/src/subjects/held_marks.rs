@@ -320,6 +320,7 @@ impl Rules for HeldMarksCommand {
 #[cfg(test)]
 pub(crate) fn prepare_golden(state: &mut State) {
     state.note_golden_start(super::exam::GOLDEN_SITTING, CandidateId(900_001));
+    super::final_hand_ins::prepare_golden(state);
 }
 
 #[cfg(test)]
@@ -365,6 +366,7 @@ pub(crate) fn golden() -> crate::tests::Golden {
             "fe 000003e8 00000007, 01 05x32",
             "fd 805a31dee1a2a0d3 000dbba1, 01 fbe803 014e",
             "fc 000003e8, 01 01 07",
+            "fb 805a31dee1a2a0d3 00000007, 01 fbe803 05x16 01",
         ],
     }
 }

@@ -37,6 +37,11 @@ impl Attempts {
         let when = self.when();
         let decided = slot.read(|state| {
             let mut decision = decide_time(state, request, author.request, when.at)?;
+            if self.is_final(state) {
+                decision
+                    .events
+                    .retain(|event| !matches!(event, protocol::record::Event::Reopened { .. }));
+            }
             if let Some(deed) = decision.entry {
                 decision.events.extend(author.events(state, deed, when.at));
             }

@@ -33,6 +33,9 @@ impl Attempts {
         if let Some(deadline) = repeated {
             return Ok(deadline);
         }
+        if slot.read(|state| self.is_final(state)) {
+            return Err(Failure::Refused(ReopenRefusal::Final));
+        }
         let events = slot
             .read(|state| decide_reopening(state, left_ms, GrantId(random), when.at))
             .map_err(Failure::Refused)?;

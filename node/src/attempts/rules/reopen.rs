@@ -16,6 +16,11 @@ pub enum ReopenRefusal {
     /// The attempt would expire again almost at once.
     #[error("its time is over, or nearly so: say with --minutes how long the candidate may go on from now")]
     NoTimeLeft,
+    /// The candidate has handed in an unsupervised test, and may have seen their total.
+    #[error(
+        "the test is unsupervised, so their own hand-in is final. Its examiner can make a new test for them"
+    )]
+    Final,
 }
 
 /// The minimum time that must remain for a reopening without extra time. With less, staff must specify the time.

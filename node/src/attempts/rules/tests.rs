@@ -7,3 +7,4 @@ mod reopen;
 mod save;
 mod start;
 mod submit;
+mod total;

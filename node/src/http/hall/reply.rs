@@ -41,6 +41,7 @@ impl IntoResponse for Error {
             | Self::NotReopened(_, _, ReopenRefusal::IsOpen | ReopenRefusal::NotBegun) => {
                 (refused, "changed")
             }
+            Self::NotReopened(_, _, ReopenRefusal::Final) => (refused, "final-hand-in"),
             Self::NotReopened(_, _, ReopenRefusal::NoTimeLeft) => (refused, "no-time-left"),
             Self::NotCorrected(CorrectionRefusal::SeatTaken(..)) => (refused, "seat-taken"),
             Self::NotCorrected(CorrectionRefusal::NotOffered(_)) => (refused, "not-offered"),

@@ -131,6 +131,8 @@ impl Sheets {
     pub(crate) async fn attempts_now(&self, sitting: SittingId) -> Result<Attempts, SheetError> {
         let loaded = Arc::new(self.centre.load(sitting).await?);
         let candidates = loaded.read(|_, attempts| attempts.candidates());
+        // Any attempt of an unsupervised test may have a final hand-in, which `recorded_attempts` applies.
+        let is_unsupervised = self.centre.read(|state| state.is_unsupervised_sitting(sitting));
         let pieces: Vec<Vec<CandidateId>> = candidates.chunks(SHEETS_AT_ONCE).map(<[_]>::to_vec).collect();
         let read = stream::iter(pieces).map(|piece| {
             let loaded = loaded.clone();
@@ -144,7 +146,7 @@ impl Sheets {
                 });
                 let on_sheets = unpacked.filter_map(|(id, attempt)| {
                     let on_sheet = SheetAttempt::new(sitting, &attempt, LatePolicy::InTimeOnly)?;
-                    Some((id, on_sheet, may_have_later_answer(&attempt)))
+                    Some((id, on_sheet, is_unsupervised || may_have_later_answer(&attempt)))
                 });
                 Ok(on_sheets.collect::<Vec<_>>())
             })

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use cluster::raft::LoadedSitting;
 use exams::sheet::{SheetAttempt, may_have_later_answer};
 use protocol::{
-    ids::{CandidateId, LogId, NodeId, Sequence, SittingId},
+    ids::{AttemptKey, CandidateId, LogId, NodeId, Sequence, SittingId},
     merge::{LatePolicy, MergedAttempt},
     record::{Event, Record, SubmittedBy},
     sitting::Sitting,
@@ -88,6 +88,17 @@ impl Sheets {
             exam.is_some_and(|exam| state.test(exam).is_some())
         });
         for (id, mut attempt) in merged {
+            let key = AttemptKey {
+                sitting,
+                candidate: id,
+            };
+            let fixed = self
+                .centre
+                .read(|state| state.under_final_hand_in(key, attempt.as_ref()?));
+            if let Some(fixed) = fixed {
+                all.insert(id, SheetAttempt::new(sitting, &fixed, policy(id)));
+                continue;
+            }
             if is_test && policy(id) == LatePolicy::CountLate {
                 attempt.iter_mut().for_each(undo_invigilators_hand_in);
             }

@@ -87,6 +87,11 @@ fn order_for(
             who.name
         ))
     };
+    if state.final_hand_in(attempt).is_some() {
+        return Err(refused(
+            "the test is unsupervised, so their own hand-in is final. Make a new test for them",
+        ));
+    }
     let begun = state
         .progress(attempt)
         .and_then(|held| Some((held.deadline()?, held)));

@@ -10,6 +10,7 @@ use protocol::{
     ids::LogId,
     limits::ENTRY_BYTES_MAX,
     time::Instant,
+    total::FinalHandIn,
     watermark::{Continuity, Watermark},
     wire::centre::Refusal,
 };
@@ -123,15 +124,19 @@ impl State {
     fn advance(&mut self, frame: &Frame, bringer: Courier<'_>, changes: &mut Changes) -> Watermark {
         let log = frame.log();
         let (mut indexed, has_cases) = (Vec::new(), self.has_exams());
-        let (mut activity, mut times) = (Activity::default(), Vec::new());
+        let (mut activity, mut times, mut hand_ins) = (Activity::default(), Vec::new(), Vec::new());
         let unreadable = self.ledger.fold(frame, &mut self.attempts, |sequence, record| {
             activity.add(record);
+            hand_ins.extend(FinalHandIn::named_by(record).map(|one| (record.attempt, one)));
             if has_cases && cases::is_indexed(record) {
                 indexed.push((sequence, record.clone()));
             } else if crate::subjects::differences::changes_time(record) {
                 times.push((sequence, record.clone()));
             }
         });
+        for (attempt, hand_in) in hand_ins {
+            self.note_hand_in(attempt, hand_in, changes);
+        }
         for (sequence, record) in times {
             self.record_grant((log, sequence), &record, changes);
         }

@@ -16,5 +16,6 @@ pub(crate) mod papers;
 pub(crate) mod registrations;
 pub(crate) mod release;
 pub(crate) mod sittings;
+pub(crate) mod slips;
 pub(crate) mod unknown_values;
 pub(crate) mod venues;

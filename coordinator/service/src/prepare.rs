@@ -23,4 +23,5 @@ pub(crate) mod shifts;
 pub(crate) mod sittings;
 pub(crate) mod slip_codes;
 pub(crate) mod test_banks;
+mod test_links;
 pub(crate) mod venues;

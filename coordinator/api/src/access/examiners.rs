@@ -75,6 +75,7 @@ pub const OPERATIONS: &[&str] = &[
     crate::prepare::candidates::GetCandidate::SPEC.name,
     slips::RegisterNames::SPEC.name,
     slips::ListSlips::SPEC.name,
+    slips::GetSignInLink::SPEC.name,
     slips::RegisterAgain::SPEC.name,
     slips::RenewSlip::SPEC.name,
     slips::RenewSlips::SPEC.name,
@@ -160,6 +161,7 @@ pub const TRAINERS_OPERATIONS: &[&str] = &[
     crate::prepare::candidates::FindCandidates::SPEC.name,
     crate::prepare::candidates::GetCandidate::SPEC.name,
     slips::ListSlips::SPEC.name,
+    slips::GetSignInLink::SPEC.name,
     crate::prepare::registrations::CorrectRegistration::SPEC.name,
     // The day of her test.
     crate::exam_day::halls::MakeTestSheets::SPEC.name,

@@ -51,6 +51,9 @@ const HARMLESS: &[&str] = &[
     "exams",
     // A correction's handler finds these only among the tests that its caller runs.
     "leave_out",
+    // The handler of a link finds these only in the test or round that another parameter names.
+    "person_id",
+    "person_number",
     // Parts of an exam or a sitting that another parameter names.
     "differences",
     "item",
@@ -68,6 +71,7 @@ const HARMLESS: &[&str] = &[
     "partial",
     "penalty",
     "preview",
+    "qr",
     "title",
     // How a file becomes a bank.
     "blueprint",
@@ -86,6 +90,7 @@ const HARMLESS: &[&str] = &[
     "join_by_name",
     "last_day",
     "marked",
+    "minutes",
     "moderate",
     "need",
     "recent",

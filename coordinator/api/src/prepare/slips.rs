@@ -1,5 +1,5 @@
 //! A small exam's list of names, and the slips with which its candidates sign in. Unlike other access codes, the codes
-//! on slips can be shown again.
+//! on slips can be shown again. Each slip has a link that signs its candidate in.
 
 use exams::Patch;
 use protocol::ids::{CandidateId, SittingId};
@@ -10,6 +10,9 @@ use crate::{access::accounts::Secret, operation::operations};
 /// The maximum number of candidates who can be registered by name in an exam with slips.
 pub const SLIPS_MAX: usize = super::registrations::CHUNK_MAX;
 
+/// The codes of the languages in which slips are printed. The exam page has the same.
+pub const LANGUAGES: [&str; 4] = ["en", "hi", "mr", "ur"];
+
 operations! {
     /// Registers each entry as a new person, and returns their candidate numbers. An entry needs a name, and has no
     /// application number. The exam must use sign-in slips, or have no candidates yet. Up to 500 people can be
@@ -17,9 +20,36 @@ operations! {
     Post "/api/v1/exams/{exam}/names", Manage [Quotes],
     RegisterNames { exam: String } with Vec<Patch> => Vec<CandidateId>;
 
-    /// Returns the slips of the candidates who were registered by name, with their access codes. Changes nothing.
+    /// Returns the slips of the candidates who were registered by name, with their access codes and links. Changes nothing.
     Get "/api/v1/exams/{exam}/slips", Manage [Shows("slips with access codes")],
-    ListSlips { exam: String } => Vec<Slip>;
+    ListSlips {
+        exam: String,
+        /// The language of those for whom the list names none: `en`, `hi`, `mr` or `ur`.
+        language: Option<String>,
+        /// Adds the QR code of this field to each slip: `link` or `server_link`.
+        qr: Option<String>,
+    } => Vec<Slip>;
+
+    /// Returns a link that signs one person in to one test, and expires in minutes. It opens no other test and no marks.
+    /// Give `exam`, or `programme` and `round`. Give `person_id` or `person_number`. The caller must be able to read that
+    /// person's slip. It stores nothing, so any coordinator answers, and earlier links stay valid.
+    Get "/api/v1/sign-in-link", Manage [Shows("links that sign in to one test")],
+    GetSignInLink {
+        /// The test's short name.
+        exam: Option<String>,
+        /// The programme's short name.
+        programme: Option<String>,
+        /// The round's number, such as `2` or `2.1`.
+        round: Option<String>,
+        /// The person's ID in the list. Capitals do not matter.
+        person_id: Option<String>,
+        /// The person's candidate number.
+        person_number: Option<CandidateId>,
+        /// How long the link is valid: 1 to 60 minutes, and 10 by default.
+        minutes: Option<u32>,
+        /// The page's language, unless the list names one for the person: `en`, `hi`, `mr` or `ur`.
+        language: Option<String>,
+    } => SignInLink;
 
     /// Registers the candidates of an earlier exam that used sign-in slips. They keep their extra time. They also keep
     /// their number and access code, unless that number belongs to another owner's tests.
@@ -70,6 +100,57 @@ pub struct Slip {
     /// The further columns of a test's list, such as their school, as pairs of header and value.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub columns: Vec<(String, String)>,
+    /// The test's title. Once a round's test is over, it is the programme's, because the slip is kept for later rounds.
+    #[serde(default)]
+    pub title: String,
+    /// When they sit. Null if they have no sitting, or if their round's test is over.
+    #[serde(default)]
+    pub times: Option<SlipTimes>,
+    /// The code of the slip's language, from the list's column Language or Medium, or else from the request.
+    #[serde(default)]
+    pub language: Option<String>,
+    /// The link that signs them in, for all their tests and marks. It leads through the portal if that can send them to
+    /// an exam server, and is otherwise `server_link`. Null without an access code or an address.
+    #[serde(default)]
+    pub link: Option<Secret>,
+    /// The link that leads straight to their exam server, which works without the outside line.
+    #[serde(default)]
+    pub server_link: Option<Secret>,
+    /// The QR code that `qr` asked for, as SVG.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub qr_code: Option<Secret>,
+}
+
+/// When one candidate can sit a test.
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct SlipTimes {
+    /// From when they may begin.
+    pub opens: i64,
+    /// Until when they may begin.
+    pub closes: i64,
+    /// How long an attempt lasts without extra time.
+    pub duration_ms: u32,
+    /// Whether they sit without an invigilator, at any time from `opens` to `closes`.
+    pub is_unsupervised: bool,
+}
+
+/// A link that signs one person in to one test.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct SignInLink {
+    /// The link to open. It leads through the portal if that can send them to an exam server.
+    pub link: Secret,
+    /// The link that leads straight to their exam server.
+    pub server_link: Secret,
+    /// When both stop working. An attempt that has begun goes on.
+    pub expires: i64,
+    /// The person's candidate number.
+    pub number: CandidateId,
+    /// The short name of the test that it opens.
+    pub test: String,
+    /// When they can sit it.
+    pub times: SlipTimes,
 }
 
 /// The candidates of an earlier exam who are to be registered in a new one.
@@ -81,4 +162,23 @@ pub struct EarlierPeople {
     pub from: String,
     /// Pairs of a candidate number and the sitting that the candidate gets. Null means the exam's only sitting.
     pub people: Vec<(CandidateId, Option<SittingId>)>,
+}
+
+impl ListSlips {
+    /// Asks for an exam's slips without QR codes, and in no chosen language.
+    pub fn new(exam: String) -> Self {
+        Self {
+            exam,
+            language: None,
+            qr: None,
+        }
+    }
+}
+
+impl Slip {
+    /// Returns their extra time in whole minutes, or 0 if the slip has no times.
+    pub fn extra_minutes(&self) -> u64 {
+        let duration_ms = self.times.map_or(0, |times| times.duration_ms);
+        u64::from(duration_ms) * u64::from(self.extra_permille) / 60_000_000
+    }
 }

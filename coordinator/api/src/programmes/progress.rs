@@ -4,7 +4,7 @@
 use protocol::ids::SittingId;
 use serde::{Deserialize, Serialize};
 
-use crate::{exam_day::halls::HallSheet, operation::operations, prepare::slips::Slip};
+use crate::{Call, exam_day::halls::HallSheet, operation::operations, prepare::slips::Slip};
 
 /// The maximum number of rounds in one reply of [`ListRounds`].
 pub const ROUNDS_AT_ONCE: usize = 6;
@@ -45,6 +45,10 @@ operations! {
         trainer: Option<String>,
         /// How many groups to leave out: the `next` of the reply before.
         skip: Option<u32>,
+        /// The language of those for whom the list names none: `en`, `hi`, `mr` or `ur`.
+        language: Option<String>,
+        /// Adds the QR code of this field to each slip: `link` or `server_link`.
+        qr: Option<String>,
     } => RoundSlips;
 }
 
@@ -245,8 +249,6 @@ pub struct RoundSlips {
     pub title: String,
     /// Who holds the tests, as the slips name it.
     pub board: String,
-    /// How long an attempt lasts without extra time.
-    pub duration_ms: u32,
     /// The groups, by district, trainer and start.
     pub groups: Vec<GroupSlips>,
     /// The number of people in all groups that were asked for, on all pages.
@@ -275,6 +277,20 @@ pub struct GroupSlips {
     pub sheets: Vec<HallSheet>,
     /// The slips of its people.
     pub slips: Vec<Slip>,
+}
+
+impl ListRoundSlips {
+    /// Fetches every page from the first, and returns them as one.
+    pub async fn all_pages<E>(self, api: &impl Call<Self, E>) -> Result<RoundSlips, E> {
+        let from = |skip| Self { skip, ..self.clone() };
+        let mut all = api.run(from(None)).await?;
+        while all.next.is_some() {
+            let more = api.run(from(all.next)).await?;
+            all.groups.extend(more.groups);
+            all.next = more.next;
+        }
+        Ok(all)
+    }
 }
 
 impl std::iter::Sum for RoundCounts {

@@ -19,6 +19,7 @@ pub mod proof;
 pub mod report;
 pub mod seb;
 pub mod sheet;
+pub mod slips;
 pub mod table;
 pub mod workbook;
 

@@ -8,6 +8,7 @@ pub(crate) mod view;
 
 use std::path::Path;
 
+use export::slips::SlipTable;
 use lists::application_file::Options;
 use ops_api::{
     Decided,
@@ -17,6 +18,7 @@ use ops_api::{
     close::endings::{CloseTest, GetEnding, TestClosing},
     exam_day::halls::{MakeTestSheets, ReplaceTestCode},
     prepare::{
+        candidates::GetCandidate,
         class_tests::{
             AddLatecomers, GetTestAttendance, HideExam, Listing, NewMakeUp, OtherPaper, PlanMakeUp,
             ReplacePaper, StartNow,
@@ -32,8 +34,18 @@ use protocol::{choices::Electives, ids::CandidateId};
 
 pub(crate) use self::arguments::TestCommand;
 use self::arguments::{MakeUpOptions, Settings};
-use super::release::summary;
-use crate::{client::Client, exam_day::halls, failure::Failure, mark::corrections, output::Output, times};
+use super::{
+    release::summary,
+    slips::{self, SlipFlags},
+};
+use crate::{
+    client::Client,
+    exam_day::halls,
+    failure::Failure,
+    mark::corrections,
+    output::{Output, printable},
+    times,
+};
 
 pub(crate) async fn run(command: TestCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     match command {
@@ -43,9 +55,8 @@ pub(crate) async fn run(command: TestCommand, client: &Client, output: &Output) 
             output.show(&client.call(ListTests { exam: None, skip }).await?, view::list)
         }
         TestCommand::Show { test } => show(test, client, output).await,
-        TestCommand::Slips { test } => output.show(&client.call(ListSlips { exam: test }).await?, |all| {
-            view::slips(all)
-        }),
+        TestCommand::Slips { test, flags } => list_slips(test, flags, client, output).await,
+        TestCommand::Link { test, flags } => slips::link(Some(test), None, flags, client, output).await,
         TestCommand::RenewSlip { candidate: None, all } => {
             renew_all(all.unwrap_or_default(), client, output).await
         }
@@ -154,12 +165,36 @@ async fn add(exam: String, list: &Path, client: &Client, output: &Output) -> Res
 async fn renew(candidate: CandidateId, client: &Client, output: &Output) -> Result<(), Failure> {
     let code = client.call(RenewSlip { candidate }).await?;
     let code = code.ok_or_else(|| Failure::conflict(format!("candidate {candidate} has no slip")))?;
-    output.show(&code, |code| format!("the new access code is {}", code.0))
+    // The old code is gone by now, so the new one is shown even if its link cannot be fetched.
+    let link = link_of(candidate, client).await;
+    let link = link.map_or_default(|link| format!("\nthe new link is {}", printable(&link)));
+    output.show(&code, |code| format!("the new access code is {}{link}", code.0))
+}
+
+async fn link_of(candidate: CandidateId, client: &Client) -> Option<String> {
+    let sitting = None;
+    let mut record = client.call(GetCandidate { candidate, sitting }).await.ok()?;
+    let exam = record.person.and_then(|person| person.slip_of);
+    let exam = exam.or_else(|| Some(record.registrations.pop()?.exam))?;
+    let all = client.call(ListSlips::new(exam)).await.ok()?;
+    Some(all.into_iter().find(|slip| slip.number == candidate)?.link?.0)
+}
+
+async fn list_slips(exam: String, flags: SlipFlags, client: &Client, output: &Output) -> Result<(), Failure> {
+    let request = ListSlips {
+        language: flags.language,
+        ..ListSlips::new(exam)
+    };
+    let all = client.call(request).await?;
+    match flags.out {
+        Some(path) => slips::write_table(SlipTable::of_test(&all, &client.zone().await?), &path, output),
+        None => output.show(&all, |all| slips::list(all)),
+    }
 }
 
 async fn renew_all(exam: String, client: &Client, output: &Output) -> Result<(), Failure> {
     let renewed = client.call(RenewSlips { exam: exam.clone() }).await?;
-    let all = client.call(ListSlips { exam: exam.clone() }).await?.len();
+    let all = client.call(ListSlips::new(exam.clone())).await?.len();
     if all > renewed.len() {
         output.warn(&format!(
             "only {} of {all} slips are new; the others belong to another examiner, who can still print them",
@@ -178,9 +213,9 @@ async fn show_slips(
     client: &Client,
     output: &Output,
 ) -> Result<(), Failure> {
-    let mut slips = client.call(ListSlips { exam }).await?;
-    slips.retain(|slip| only.contains(&slip.number));
-    output.show(&slips, |slips| view::slips(slips))
+    let mut all = client.call(ListSlips::new(exam)).await?;
+    all.retain(|slip| only.contains(&slip.number));
+    output.show(&all, |all| slips::list(all))
 }
 
 async fn give(exam: String, body: NewOwner, client: &Client, output: &Output) -> Result<(), Failure> {

@@ -1,6 +1,7 @@
-//! `parikshactl round list`, `show` and `slips`: how far a programme's rounds have come, and their slips.
+//! `parikshactl round list`, `show`, `slips` and `link`: how far a programme's rounds have come, and their slips.
 
 use clap::Args;
+use export::slips::SlipTable;
 use ops_api::programmes::progress::{
     GetRound, ListRoundSlips, ListRounds, NeedKind, RoundCounts, RoundDetail, RoundList, RoundRow,
     RoundSlips, RoundStage,
@@ -10,7 +11,7 @@ use crate::{
     client::Client,
     failure::Failure,
     output::{Output, printable, table},
-    prepare::class_tests::view,
+    prepare::slips::{self, LinkFlags, SlipFlags},
     times,
 };
 
@@ -58,6 +59,18 @@ pub(crate) struct SlipsOptions {
     /// Print only this trainer's groups.
     #[arg(long, value_name = "NAME")]
     trainer: Option<String>,
+    #[command(flatten)]
+    flags: SlipFlags,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct LinkOptions {
+    /// The programme's short name.
+    programme: String,
+    /// The round's number, such as 2, or 2.1 for a repeat.
+    round: String,
+    #[command(flatten)]
+    flags: LinkFlags,
 }
 
 pub(super) async fn list(options: ListOptions, client: &Client, output: &Output) -> Result<(), Failure> {
@@ -82,22 +95,19 @@ pub(super) async fn slips(options: SlipsOptions, client: &Client, output: &Outpu
         district: options.district,
         trainer: options.trainer,
         skip: None,
+        language: options.flags.language,
+        qr: None,
     };
-    let fetch = async {
-        let mut all = client.call(asked.clone()).await?;
-        while let skip @ Some(_) = all.next {
-            let more = client
-                .call(ListRoundSlips {
-                    skip,
-                    ..asked.clone()
-                })
-                .await?;
-            all.groups.extend(more.groups);
-            all.next = more.next;
-        }
-        Ok::<_, Failure>(all)
-    };
-    output.show(&output.spin("fetching the slips", fetch).await?, groups)
+    let all = output.spin("fetching the slips", asked.all_pages(client)).await?;
+    match options.flags.out {
+        Some(path) => slips::write_table(SlipTable::of_round(&all, &client.zone().await?), &path, output),
+        None => output.show(&all, groups),
+    }
+}
+
+pub(super) async fn link(options: LinkOptions, client: &Client, output: &Output) -> Result<(), Failure> {
+    let round = (options.programme, options.round);
+    slips::link(None, Some(round), options.flags, client, output).await
 }
 
 fn rounds(list: &RoundList) -> String {
@@ -179,7 +189,7 @@ fn groups(found: &RoundSlips) -> String {
                 printable(&sheet.addresses.join(" "))
             )
         }));
-        lines.push(view::slips(&group.slips));
+        lines.push(slips::list(&group.slips));
     }
     lines.join("\n")
 }

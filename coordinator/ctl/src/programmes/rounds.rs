@@ -94,6 +94,7 @@ pub(crate) async fn run(command: RoundCommand, client: &Client, output: &Output)
         RoundCommand::List(options) => progress::list(options, client, output).await,
         RoundCommand::Show(options) => progress::show(options, client, output).await,
         RoundCommand::Slips(options) => progress::slips(options, client, output).await,
+        RoundCommand::Link(options) => progress::link(options, client, output).await,
         RoundCommand::Marks(options) => marks::marks(options, client, output).await,
         RoundCommand::Questions(options) => marks::questions(options, client, output).await,
     }

@@ -49,7 +49,7 @@ pub(crate) fn planning(state: &State, programme: ExaminerId, round: RoundId) -> 
     }
 }
 
-pub(super) fn find(service: &Service, programme: &str, round: &str) -> Result<Key, ServiceError> {
+pub(crate) fn find(service: &Service, programme: &str, round: &str) -> Result<Key, ServiceError> {
     let programme = lookup::programme(service, programme)?;
     let id = round.trim().parse().map_err(|_| {
         ServiceError::bad_request(format!(

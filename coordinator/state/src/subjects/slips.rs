@@ -2,7 +2,13 @@
 //! and admit cards, and the centre derives the access codes on those slips from the cluster key.
 
 use numbered::numbered;
-use protocol::{exam::ExamId, ids::CandidateId, time::Instant};
+use protocol::{
+    exam::ExamId,
+    ids::CandidateId,
+    sign_in_link::{Sealed, TestLink},
+    site::{Site, rehash},
+    time::Instant,
+};
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -62,6 +68,41 @@ impl State {
     /// When a person's sign-in slip last got a new access code.
     pub fn slip_renewed(&self, id: CandidateId) -> Option<Instant> {
         self.subjects.slips.renewed.get(&id).copied()
+    }
+
+    /// Returns the sitting in force for a candidate, at the site where they sit: their newest resit, or else their
+    /// own sitting.
+    pub fn own_terms(&self, exam: ExamId, id: CandidateId) -> Option<Terms<'_>> {
+        let row = self.registered(exam, id).filter(|row| row.removed.is_none())?;
+        let (one, timetable) = (&row.registration, self.timetable_of(self.sittings_in(Some(exam))));
+        let sitting = self.sitting(self.seated_for(&timetable, (exam, id), one)?)?;
+        Some(self.selected(sitting, row.seated_at()?))
+    }
+
+    /// Like [`Self::own_terms`], unless that sitting is cancelled, closed, or over even with their extra time.
+    pub fn terms_to_sit(&self, exam: ExamId, id: CandidateId, now: Instant) -> Option<Terms<'_>> {
+        let permille = self.registered(exam, id)?.registration.extra_permille;
+        self.own_terms(exam, id).filter(|terms| {
+            let extra_ms = i64::from(terms.planned.duration_ms) * i64::from(permille) / 1000;
+            terms.takes_place()
+                && self.closing_of(terms.original).is_none()
+                && now < terms.ends().plus_ms(extra_ms)
+        })
+    }
+
+    /// Returns the address of the portal through which links to a site's nodes lead. There is none unless the portal
+    /// can send a browser on to one of those nodes.
+    pub fn link_portal(&self, site: Site) -> Option<&str> {
+        let portal = self.approved_portals().find(|portal| !portal.is_offline)?;
+        (!self.is_one_pc() && !self.public_urls(site).is_empty()).then_some(portal.url.as_str())
+    }
+
+    /// Seals a link for one test, so that the nodes of `site` accept it until the candidate's code changes.
+    pub fn seal_link(&self, site: Site, link: TestLink) -> Option<Sealed> {
+        let (id, code_hash) = (link.candidate, self.code_hash(link.candidate)?);
+        let code_key = self.registry.code_key(site);
+        let at_site = code_key.map_or(code_hash, |key| rehash(&key, id, code_hash));
+        Some(link.seal(&self.registry.token_key(site), at_site))
     }
 
     /// Whether the console's lists leave this exam out.

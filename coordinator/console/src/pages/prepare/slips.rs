@@ -1,8 +1,12 @@
 //! The sign-in slips of a class test, including the invigilator's slip, and the form for adding a latecomer.
 
+pub(crate) mod printed;
+mod words;
+
 use std::collections::BTreeSet;
 
 use exams::Patch;
+use export::slips::SlipTable;
 use lists::names_file::NamesFile;
 use ops_api::{
     SittingRow,
@@ -16,8 +20,12 @@ use ops_api::{
     },
     publish::class_marks::roll_order,
 };
-use protocol::ids::{DistrictId, SittingId};
+use protocol::{
+    ids::{DistrictId, SittingId},
+    zone::Zone,
+};
 
+use self::printed::{Choice, Printed};
 use super::exams::named;
 use crate::prelude::*;
 
@@ -31,6 +39,7 @@ struct Slips<'a> {
     sittings: Vec<SittingRow>,
     now: i64,
     all: Vec<Slip>,
+    choice: Choice,
     /// The candidate numbers whose slips are shown; empty for all.
     only: Vec<String>,
     halls: Vec<HallSheet>,
@@ -46,12 +55,15 @@ struct Timetable<'a> {
 }
 
 impl Slips<'_> {
-    fn sitting_of(&self, slip: &Slip) -> Option<&SittingRow> {
-        self.sittings.iter().find(|row| is_for(slip, row))
+    fn printed<'b>(&'b self, slip: &'b Slip) -> Printed<'b> {
+        let own = self.sittings.iter().find(|row| is_for(slip, row));
+        let batch = own.filter(|_| self.sittings.len() > 1);
+        Printed::new(slip, &self.exam.board, batch.map_or("", |row| row.title.as_str()))
     }
 
-    fn extra_time_of(&self, slip: &Slip) -> Option<Text> {
-        extra_time(self.sitting_of(slip)?.duration_ms, slip.extra_permille)
+    /// Returns the fields of the page's address that choose the slips.
+    fn filters(&self) -> Vec<(&'static str, String)> {
+        vec![("only", self.only.join(","))]
     }
 
     /// Returns the sittings of the batches that can still accept a candidate. There are none if the class is not
@@ -81,16 +93,21 @@ pub(crate) async fn page(cx: Context) -> PageResult {
     if !exam.has_slips() {
         return Ok(Reply::Moved(format!("/exams/{}/cards", exam.name)));
     }
+    let choice = Choice::read(&cx.form)?;
+    let all = cx
+        .call(ListSlips {
+            exam: exam.name.clone(),
+            language: choice.language.clone(),
+            qr: choice.qr(),
+        })
+        .await?;
     let mut slips = Slips {
         cx: &cx,
         is_examiners: crate::lookup::is_examiners(&cx, &exam.name).await,
         exam,
         sittings: exam.joined_sittings(),
-        all: cx
-            .call(ListSlips {
-                exam: exam.name.clone(),
-            })
-            .await?,
+        choice: choice.among(&all),
+        all,
         only: cx
             .form
             .text("only")
@@ -101,6 +118,16 @@ pub(crate) async fn page(cx: Context) -> PageResult {
         warnings: Vec::new(),
         now: cx.now(),
     };
+    if slips.choice.is_table() {
+        let shown: Vec<_> = slips
+            .all
+            .iter()
+            .filter(|slip| slips.shows(slip))
+            .cloned()
+            .collect();
+        let table = move |zone: &Zone| SlipTable::of_test(&shown, zone);
+        return slips.choice.download(&exam.name, table).await;
+    }
     if slips.only.is_empty() && !slips.is_examiners {
         slips.halls = invigilators(&cx, &slips).await?;
     } else if slips.only.is_empty() && slips.sittings.iter().any(|row| !row.is_closed && !row.cancelled) {
@@ -150,11 +177,7 @@ async fn invigilators(cx: &Context, slips: &Slips<'_>) -> Result<Vec<HallSheet>,
 /// Renders the timetable for the notice board. It shows no access codes.
 pub(crate) async fn timetable(cx: Context) -> PageResult {
     let exam = &named(&cx).await?;
-    let mut all = cx
-        .call(ListSlips {
-            exam: exam.name.clone(),
-        })
-        .await?;
+    let mut all = cx.call(ListSlips::new(exam.name.clone())).await?;
     all.sort_by_cached_key(|slip| roll_order(&slip.roll));
     let mut sittings = exam.joined_sittings();
     sittings.retain(|row| row.admits_after(cx.now()));

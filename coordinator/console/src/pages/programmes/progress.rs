@@ -1,16 +1,19 @@
 //! A programme's home, the page of one round, and a round's slips. A trainer gets the same addresses with her own groups.
 
+use export::slips::SlipTable;
+use ops_api::prepare::slips::Slip;
 use ops_api::programmes::{
     charter::{GetProgramme, ProgrammeRow},
     progress::{
-        GetRound, GroupRow, ListRoundSlips, ListRounds, Need, NeedKind, RoundCounts, RoundDetail, RoundList,
-        RoundRow, RoundSlips, RoundStage,
+        GetRound, GroupRow, GroupSlips, ListRoundSlips, ListRounds, Need, NeedKind, RoundCounts, RoundDetail,
+        RoundList, RoundRow, RoundSlips, RoundStage,
     },
 };
+use protocol::zone::Zone;
 
 use crate::{
     chart::{self, Segment},
-    pages::prepare::slips::extra_time,
+    pages::prepare::slips::printed::{Choice, Printed},
     prelude::*,
 };
 
@@ -42,6 +45,7 @@ struct Slips {
     base: String,
     asked: ListRoundSlips,
     found: RoundSlips,
+    choice: Choice,
 }
 
 pub(crate) async fn home(cx: Context) -> PageResult {
@@ -76,17 +80,28 @@ pub(crate) async fn round(cx: Context) -> PageResult {
 }
 
 pub(crate) async fn slips(cx: Context) -> PageResult {
+    let choice = Choice::read(&cx.form)?;
     let asked = ListRoundSlips {
         programme: cx.form.text("programme"),
         round: cx.form.text("round"),
         district: cx.form.get("district")?,
         trainer: cx.form.get("trainer")?,
         skip: cx.form.get("skip")?,
+        language: choice.language.clone(),
+        qr: choice.qr(),
     };
+    if choice.is_table() {
+        let name = format!("{}-round-{}", asked.programme, asked.round);
+        let all = asked.all_pages(&cx).await?;
+        let table = move |zone: &Zone| SlipTable::of_round(&all, zone);
+        return choice.download(&name, table).await;
+    }
+    let found = cx.call(asked.clone()).await?;
     let page = Slips {
         chooses: !cx.is_trainer(),
         base: base(&cx),
-        found: cx.call(asked.clone()).await?,
+        choice: choice.among(found.groups.iter().flat_map(|group| &group.slips)),
+        found,
         asked,
     };
     Reply::page(t("slips.slips_of").with("title", &page.found.title), &page)
@@ -117,8 +132,16 @@ impl Slips {
         self.asked.trainer.as_deref().unwrap_or_default()
     }
 
-    fn extra_time_of(&self, slip: &ops_api::prepare::slips::Slip) -> Option<Text> {
-        extra_time(self.found.duration_ms, slip.extra_permille)
+    /// Returns the fields of the page's address that choose the slips.
+    fn filters(&self) -> Vec<(&'static str, String)> {
+        vec![
+            ("district", self.district().into()),
+            ("trainer", self.trainer().into()),
+        ]
+    }
+
+    fn printed<'a>(&'a self, group: &'a GroupSlips, slip: &'a Slip) -> Printed<'a> {
+        Printed::new(slip, &self.found.board, &group.batch)
     }
 }
 

@@ -8,7 +8,11 @@ use import::mapping::ColumnMapping;
 use protocol::ids::{CandidateId, SittingId};
 
 use crate::{
-    prepare::{import_flags::PaperFlags, papers::test_banks::KeptKey},
+    prepare::{
+        import_flags::PaperFlags,
+        papers::test_banks::KeptKey,
+        slips::{LinkFlags, SlipFlags},
+    },
     times::{self, Moment},
 };
 
@@ -32,10 +36,19 @@ pub(crate) enum TestCommand {
         /// Its short name, as `test list` shows it
         test: String,
     },
-    /// Lists each person's number, access code and address
+    /// Lists each person's number, access code, address and link
     Slips {
         /// Its short name, as `test list` shows it
         test: String,
+        #[command(flatten)]
+        flags: SlipFlags,
+    },
+    /// Prints a link that signs one person in to this test alone, for some minutes
+    Link {
+        /// Its short name, as `test list` shows it
+        test: String,
+        #[command(flatten)]
+        flags: LinkFlags,
     },
     /// Gives somebody a new access code, for all their tests
     RenewSlip {

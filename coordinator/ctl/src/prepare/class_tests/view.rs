@@ -8,7 +8,6 @@ use ops_api::{
     prepare::{
         class_tests::{BatchAttendance, ClassTestPlan},
         exams::ExamStep,
-        slips::Slip,
     },
     publish::{class_marks::QuestionExplanation, held_marks::HeldMarks, results::ExamResult},
 };
@@ -223,23 +222,6 @@ pub(super) fn plan(plan: &ClassTestPlan) -> String {
         plan.known,
         plan.people.len(),
         table(&["batch", "opens", "ends", "people"], rows)
-    )
-}
-
-pub(crate) fn slips(slips: &[Slip]) -> String {
-    let row = |slip: &Slip| {
-        vec![
-            slip.id.clone(),
-            slip.roll.clone(),
-            slip.name.clone(),
-            slip.number.to_string(),
-            slip.access_code.as_ref().map_or_default(|code| code.0.clone()),
-            slip.address.clone(),
-        ]
-    };
-    table(
-        &["ID", "roll", "name", "number", "access code", "address"],
-        slips.iter().map(row),
     )
 }
 

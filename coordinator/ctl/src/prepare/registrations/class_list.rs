@@ -63,7 +63,7 @@ pub(super) async fn import(
             .len();
     }
     if let Some(path) = report.codes_file {
-        let slips = client.call(ListSlips { exam }).await?;
+        let slips = client.call(ListSlips::new(exam)).await?;
         let codes = || {
             slips.iter().filter_map(|slip| {
                 Some(Code {
@@ -111,7 +111,7 @@ async fn read<'a>(
             let message = format!("{} has errors; nothing was imported", list.path.display());
             Failure::Input { message, errors }
         })?;
-    let slips = client.call(ListSlips { exam: name.clone() }).await?;
+    let slips = client.call(ListSlips::new(name.clone())).await?;
     let registered: Vec<String> = file
         .remove_registered(&slips)
         .iter()

@@ -23,8 +23,10 @@ pub(crate) enum RoundCommand {
     List(progress::ListOptions),
     /// Shows who is expected, sitting, done and absent, and what needs somebody
     Show(progress::ShowOptions),
-    /// Lists each person's number, access code and address, group by group
+    /// Lists each person's number, access code, address and link, group by group
     Slips(progress::SlipsOptions),
+    /// Prints a link that signs one person in to their test of this round alone, for some minutes
+    Link(progress::LinkOptions),
     /// Gives the tests that have not opened other days or times
     Move {
         #[command(flatten)]

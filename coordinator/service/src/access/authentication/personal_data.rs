@@ -11,7 +11,7 @@ use super::records::Recorded;
 use crate::{Caller, ErrorKind, Service, ServiceError};
 
 /// The request parameters that identify whose data was read. No other parameter is included in a read's audit entry.
-const SUBJECTS: [&str; 17] = [
+const SUBJECTS: [&str; 19] = [
     "bank",
     "candidate",
     "district",
@@ -24,7 +24,9 @@ const SUBJECTS: [&str; 17] = [
     "list",
     "log",
     "number",
+    "programme",
     "request",
+    "round",
     "sitting",
     "sittings",
     "table",

@@ -82,8 +82,15 @@ fn details(service: &Service, state: &State, caller: &Caller, id: CandidateId) -
     use PersonsField::{ExtraTime, Group, Name};
     let reader = Reader::new(caller);
     let may_change = caller.examiner().is_some() || caller.has(Permission::Manage);
-    let present = reader.entrants(state, id).find(|one| !one.is_removed);
-    let slip_of = present.and_then(|one| state.exam(one.group.exam()?));
+    let present = || {
+        let all = reader.entrants(state, id).filter(|one| !one.is_removed);
+        all.filter_map(|one| one.group.exam())
+    };
+    // The order of registration says nothing about which test comes next.
+    let coming =
+        present().filter_map(|exam| Some((state.terms_to_sit(exam, id, service.now())?.opens(), exam)));
+    let next = coming.min().map(|(_, exam)| exam).or_else(|| present().next());
+    let slip_of = next.and_then(|exam| state.exam(exam));
     let slip_of = slip_of.filter(|_| may_change).map(|exam| exam.name.clone());
     let mut person = Person {
         can_renew_slip: slip_of.is_some()

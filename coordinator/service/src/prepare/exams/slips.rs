@@ -1,21 +1,25 @@
 //! Issues the printed sign-in slips of people who were registered by name. Each access code is derived from the cluster
 //! key, so a slip can be reprinted from any browser without invalidating the code that somebody is using.
 
-use exams::{Patch, Registration};
+use exams::{Patch, Registration, fold};
+use import::lists::applications::medium;
 use ops_api::{
     access::accounts::Secret,
     prepare::{
         registrations::{ImportRegistrations, RegistrationChunk, RegistrationEntry},
-        slips::{ListSlips, RenewSlip, RenewSlips, SLIPS_MAX, Slip},
+        slips::{LANGUAGES, ListSlips, RenewSlip, RenewSlips, SLIPS_MAX, Slip, SlipTimes},
     },
 };
+use papers::cards::qr;
 use protocol::{
     exam::ExamId,
     ids::CandidateId,
     roster::{access_code_hash, normal_access_code},
+    sign_in_link::Base,
+    site::Site,
 };
 use state::{
-    Command, State, SubjectCommand,
+    Command, State, SubjectCommand, Terms,
     exam::Exam,
     examiners::{ExaminerCommand, OwnersAct},
     slips::SlipCommand,
@@ -26,6 +30,9 @@ use crate::{
     Caller, Handler, Service, ServiceError, blocking, exam_day::halls::test_sheets, lookup,
     prepare::slip_codes::derived_code,
 };
+
+/// The folded headers of the further columns that name a person's language.
+const LANGUAGE_HEADERS: [&str; 5] = ["language", "medium", "भाषा", "माध्यम", "زبان"];
 
 impl Handler for RenewSlip {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
@@ -119,6 +126,13 @@ pub(crate) fn has_working_slip(service: &Service, state: &State, id: CandidateId
 impl Handler for ListSlips {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let exam = lookup::exam(&service, &self.exam)?;
+        let language = known_language(self.language.as_deref())?;
+        let drawn: fn(&Slip) -> Option<&Secret> = match self.qr.as_deref() {
+            None => |_| None,
+            Some("link") => |slip| slip.link.as_ref(),
+            Some("server_link") => |slip| slip.server_link.as_ref(),
+            Some(_) => return Err(ServiceError::bad_request("give `qr` as `link` or `server_link`")),
+        };
         if service
             .centre
             .read(|state| state.slips_since(exam.id()))
@@ -128,39 +142,116 @@ impl Handler for ListSlips {
         }
         blocking::run(move || {
             let ids = service.centre.read(|state| state.candidates_in(exam.id(), None));
-            let (mut slips, timetable) = (Vec::new(), service.centre.read(State::timetable));
+            let mut slips = Vec::new();
             walk(&service, exam.id(), &ids, |state, id, one| {
-                let code = present_code(&service, state, id)
-                    .filter(|code| may_read(state, &caller, exam.id(), id) && works(state, id, code));
+                let code = readable_code(&service, state, &caller, exam.id(), id);
                 // Applicants who were imported later have their codes in a codes file.
                 if code.is_some() || (one.application.is_empty() && ids.len() <= SLIPS_MAX) {
-                    let sitting = state.sitting_of(exam.id(), one);
-                    let listed = state.list_row(exam.id(), id).cloned().unwrap_or_default();
-                    // A programme's slip outlasts the test, which keeps the name under which it was sat.
-                    let member = state
-                        .programme_of(exam.id())
-                        .and_then(|own| state.member(own, id));
+                    let language = language_of(state, exam.id(), id).or(language);
+                    let link = |base: Base<'_>| {
+                        let link = base.slip(one.district?, id, code.as_deref()?, language);
+                        Some(Secret(link))
+                    };
+                    let bases = bases(state, exam.id(), id);
                     slips.push(Slip {
-                        id: listed.id,
-                        columns: listed.columns,
-                        sitting,
-                        resit: state
-                            .seated_for(&timetable, (exam.id(), id), one)
-                            .filter(|last| Some(*last) != sitting),
-                        hall: [one.seat.hall.centre.clone(), one.seat.hall.name.clone()],
-                        extra_permille: one.extra_permille,
-                        number: id,
-                        name: member.map_or(&one.name, |member| &member.name).clone(),
-                        roll: one.roll.clone(),
+                        language: language.map(str::to_owned),
+                        link: bases.and_then(|[first, _]| link(first)),
+                        server_link: bases.and_then(|[_, server]| link(server)),
                         access_code: code.map(Secret),
-                        address: address(state, &exam, id, one).unwrap_or_default(),
+                        ..without_secrets(&service, state, &exam, id, one)
                     });
                 }
             });
+            // Drawing is slow, so it waits until the state's lock is released.
+            for slip in &mut slips {
+                slip.qr_code = drawn(slip).and_then(|link| qr::svg(&link.0)).map(Secret);
+            }
             slips
         })
         .await
     }
+}
+
+fn without_secrets(
+    service: &Service,
+    state: &State,
+    exam: &Exam,
+    id: CandidateId,
+    one: &Registration,
+) -> Slip {
+    let (sitting, terms) = (state.sitting_of(exam.id(), one), state.own_terms(exam.id(), id));
+    let listed = state.list_row(exam.id(), id).cloned().unwrap_or_default();
+    // A programme's slip outlasts the test, which keeps its title and the name under which it was sat.
+    let owner = state.programme_of(exam.id());
+    let member = owner.and_then(|own| state.member(own, id));
+    let programme = owner.and_then(|own| state.programme(own));
+    let outlasting = programme.filter(|_| state.terms_to_sit(exam.id(), id, service.now()).is_none());
+    Slip {
+        id: listed.id,
+        columns: listed.columns,
+        sitting,
+        resit: terms
+            .as_ref()
+            .map(|terms| terms.original)
+            .filter(|last| Some(*last) != sitting),
+        hall: [one.seat.hall.centre.clone(), one.seat.hall.name.clone()],
+        extra_permille: one.extra_permille,
+        number: id,
+        name: member.map_or(&one.name, |member| &member.name).clone(),
+        roll: one.roll.clone(),
+        address: address(state, exam.id(), id).unwrap_or_default().to_owned(),
+        title: outlasting
+            .map_or(&exam.settings.title, |programme| &programme.title)
+            .clone(),
+        times: terms
+            .filter(|_| outlasting.is_none())
+            .map(|terms| times(state, &terms)),
+        ..Slip::default()
+    }
+}
+
+pub(crate) fn times(state: &State, terms: &Terms<'_>) -> SlipTimes {
+    SlipTimes {
+        opens: terms.opens().0,
+        closes: terms.closes().0,
+        duration_ms: terms.planned.duration_ms,
+        is_unsupervised: terms.exam.is_some_and(|exam| state.is_unsupervised(exam)),
+    }
+}
+
+/// Refuses a language that slips and the exam page lack.
+pub(crate) fn known_language(code: Option<&str>) -> Result<Option<&'static str>, ServiceError> {
+    let unknown = || ServiceError::bad_request("give the language as en, hi, mr or ur, or leave it out");
+    code.map(|code| {
+        LANGUAGES
+            .into_iter()
+            .find(|known| *known == code)
+            .ok_or_else(unknown)
+    })
+    .transpose()
+}
+
+/// Returns the language that the list names for a person, if slips are printed in it.
+pub(crate) fn language_of(state: &State, exam: ExamId, id: CandidateId) -> Option<&'static str> {
+    let columns = state.list_row(exam, id).into_iter().flat_map(|row| &row.columns);
+    let named = columns.filter(|(header, _)| LANGUAGE_HEADERS.contains(&fold(header).as_str()));
+    let registered = state.registered(exam, id)?.registration.choices.medium.clone();
+    named
+        .filter_map(|(_, cell)| medium(cell))
+        .chain([registered])
+        .find_map(|code| LANGUAGES.into_iter().find(|known| *known == code))
+}
+
+/// Returns the code of a person's slip, if it works and the caller may read it.
+pub(crate) fn readable_code(
+    service: &Service,
+    state: &State,
+    caller: &Caller,
+    exam: ExamId,
+    id: CandidateId,
+) -> Option<String> {
+    present_code(service, state, id)
+        .filter(|code| may_read(state, caller, exam, id) && works(state, id, code))
 }
 
 fn present_code(service: &Service, state: &State, id: CandidateId) -> Option<String> {
@@ -193,19 +284,42 @@ fn works(state: &State, id: CandidateId, code: &str) -> bool {
     })
 }
 
-/// Returns the sign-in address for a slip: the short address of a one-PC installation if that PC serves the candidate,
-/// and otherwise the URL of one of their nodes.
-fn address(state: &State, exam: &Exam, id: CandidateId, one: &Registration) -> Option<String> {
-    let site = state.site_serving(Some(exam.id()), one.district?, &one.seat.hall.centre);
-    let joined = state.nodes_at(site).filter_map(|(_, row)| row.contact.as_ref());
-    let urls: Vec<&str> = joined
+pub(crate) fn serving_site(state: &State, exam: ExamId, id: CandidateId) -> Option<Site> {
+    let one = &state.registered(exam, id)?.registration;
+    Some(state.site_serving(Some(exam), one.district?, &one.seat.hall.centre))
+}
+
+/// Returns the beginnings of a person's two links: the usual one, and the one to their node. Returns `None` while no
+/// node serves them.
+pub(crate) fn bases(state: &State, exam: ExamId, id: CandidateId) -> Option<[Base<'_>; 2]> {
+    let server = Base::ExamServer(node_url(state, exam, id)?);
+    let portal = state.link_portal(serving_site(state, exam, id)?);
+    // A portal knows the people of tests only.
+    let portal = portal.filter(|_| state.test(exam).is_some());
+    Some([portal.map_or(server, Base::Portal), server])
+}
+
+/// Returns the URL of a one-PC installation if that PC serves the candidate, and otherwise that of one of their nodes.
+fn node_url(state: &State, exam: ExamId, id: CandidateId) -> Option<&str> {
+    let nodes = state.nodes_at(serving_site(state, exam, id)?);
+    let urls: Vec<&str> = nodes
+        .filter_map(|(_, row)| row.contact.as_ref())
         .map(|node| node.candidate_url.trim_end_matches('/'))
         .collect();
-    let short = state.typed_address().map(|row| row.address.as_str());
-    let short = short.filter(|short| {
-        urls.iter()
-            .any(|url| url.strip_prefix("https://") == Some(*short))
-    });
-    let spread = || urls.get((id.0 as usize).checked_rem(urls.len())?).copied();
-    short.or_else(spread).map(str::to_owned)
+    let one_pc = urls.iter().find(|url| short_address(state, url).is_some());
+    let spread = || urls.get((id.0 as usize).checked_rem(urls.len())?);
+    one_pc.or_else(spread).copied()
+}
+
+/// Returns the address that a slip asks its candidate to type.
+fn address(state: &State, exam: ExamId, id: CandidateId) -> Option<&str> {
+    let url = node_url(state, exam, id)?;
+    Some(short_address(state, url).unwrap_or(url))
+}
+
+/// Returns `url` without its scheme, if it is that of a one-PC installation.
+fn short_address<'a>(state: &State, url: &'a str) -> Option<&'a str> {
+    let typed = state.typed_address()?;
+    url.strip_prefix("https://")
+        .filter(|short| *short == typed.address)
 }

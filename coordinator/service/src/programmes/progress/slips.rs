@@ -42,10 +42,14 @@ impl Handler for ListRoundSlips {
             if people > ROUND_SLIPS_AT_ONCE && !groups.is_empty() {
                 break;
             }
-            let exam = group.test.clone();
+            let request = ListSlips {
+                exam: group.test.clone(),
+                language: self.language.clone(),
+                qr: self.qr.clone(),
+            };
             groups.push(GroupSlips {
-                sheets: test_sheets::of_open_test(&service, &caller, &exam)?,
-                slips: ListSlips { exam }.run(service.clone(), caller.clone()).await?,
+                sheets: test_sheets::of_open_test(&service, &caller, &group.test)?,
+                slips: request.run(service.clone(), caller.clone()).await?,
                 test: group.test.clone(),
                 district: group.district.clone(),
                 trainer: group.trainer.clone(),
@@ -60,7 +64,6 @@ impl Handler for ListRoundSlips {
             RoundSlips {
                 title: round.map_or_default(|round| round.title.clone()),
                 board: first.map_or_default(|exam| exam.settings.board.clone()),
-                duration_ms: round.map_or_default(|round| round.duration_ms),
                 groups,
                 total: asked.iter().map(|one| one.counts.expected).sum(),
                 next: (next < asked.len()).then_some(next as u32),

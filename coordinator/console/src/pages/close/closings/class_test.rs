@@ -56,7 +56,7 @@ pub(super) async fn names(cx: &Context, exam: &ExamRow, group: &NamedCandidates)
         return Vec::new();
     }
     let exam = exam.name.clone();
-    let slips = cx.call_if_allowed(ListSlips { exam }).await.unwrap_or_default();
+    let slips = cx.call_if_allowed(ListSlips::new(exam)).await.unwrap_or_default();
     slips
         .iter()
         .filter(|slip| group.first.contains(&slip.number))

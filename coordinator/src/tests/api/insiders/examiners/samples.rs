@@ -63,7 +63,7 @@ fn stage(operation: &str) -> Stage {
         | "PreviewChange" | "PreviewDraw" | "RegisterAgain" | "RegisterNames" | "RenewSlip" | "RenewSlips"
         | "ReplacePaper" | "SetColleagues" | "SetTestOptions" | "StartNow" => Stage::Planned,
         "GetBank" | "ListDraws" | "ReadBank" | "SaveBank" | "TracePaper" => Stage::Drawn,
-        "EndEarly" | "GetTestAttendance" | "MakeTestSheets" | "ReplaceTestCode" => Stage::Open,
+        "EndEarly" | "GetSignInLink" | "GetTestAttendance" | "MakeTestSheets" | "ReplaceTestCode" => Stage::Open,
         "CloseExam" | "CloseTest" | "GetProgress" | "GetSitting" | "PreviewClosing" => Stage::Sat,
         "AdmitException" | "AnalyseItems" | "CheckClassTest" | "CorrectKey" | "CreateClassTest" | "CreateTestFromFile" | "GetEnding"
         | "GetResultProgress" | "ListArrivals" | "ListEditions" | "ListRules" | "PlanMakeUp" | "PreviewException"
@@ -85,6 +85,7 @@ fn queries(operation: &str) -> &'static [&'static str] {
         "FindTest" => &["?exam={exam}", "?sitting={sitting}", "?paper={paper}"],
         "GetReport" => &["", "?exams={exam}&groups=person"],
         "GetScript" => &["?marker=WHO", "?marker=WHO&candidate={candidate}"],
+        "GetSignInLink" => &["?exam={exam}&person_number={candidate}"],
         "GiveMark" => &["?marker=WHO"],
         "ImportPaper" => &["?title=Mended&version_of={spare_number}"],
         "SaveBank" => &["?bank={bank}", "?bank={bank}&confirmed=true&title=Renamed"],

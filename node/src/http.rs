@@ -1,7 +1,7 @@
 //! The HTTP server for candidates' devices: the API under `/api/v1` and the exam page. It serves HTTPS, and plain HTTP
 //! on loopback, where browsers trust it. It parses and rate-limits requests, calls [`crate::attempts`] and the feed's
-//! catalogue, and builds the responses. It decides nothing about an exam. Only a refused sign-in waits for the WAN, and
-//! only briefly.
+//! catalogue, and builds the responses. It decides nothing about an exam. Only a sign-in that is refused, or finds no test
+//! to sit, waits for the WAN, and only briefly.
 
 pub mod admission;
 pub mod api;
@@ -22,6 +22,7 @@ pub mod metrics;
 mod other_nodes;
 pub mod page;
 mod portal;
+mod probe;
 pub mod problem;
 pub mod route;
 mod routes;

@@ -8,8 +8,10 @@ use serde::{Deserialize, Serialize};
 use crate::{
     choices::ElectiveMask,
     epoch::{Epoch, Stays},
+    exam::ExamId,
     hash::Hash,
     ids::{CandidateId, DeviceTag, DistrictId, GrantId, Revision, SittingId},
+    sitting::Sitting,
     time::Instant,
 };
 
@@ -38,6 +40,10 @@ pub struct Claims {
     /// then opens only that sitting and its reserves.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub only: Option<SittingId>,
+    /// After a sign-in by a [link for one test](crate::sign_in_link::TestLink), that test. The token then opens only the
+    /// test's sittings, which include its make-ups and reserves.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub test: Option<ExamId>,
 }
 
 /// Identifies a candidate's access code, as a node knew it at one state of its feed.
@@ -113,9 +119,10 @@ impl AttemptClaim {
 }
 
 impl Claims {
-    /// Returns whether the token is valid for the `planned` sitting and its reserves.
-    pub fn covers(&self, planned: SittingId) -> bool {
+    /// Returns whether the token is valid for `sitting`, which is the `planned` sitting or one of its reserves.
+    pub fn covers(&self, sitting: &Sitting, planned: SittingId) -> bool {
         self.only.is_none_or(|only| only == planned)
+            && self.test.is_none_or(|test| sitting.exam() == Some(test))
     }
 
     /// Returns the claims of the token that this device gets when it starts `attempt`. `known` is the attempt's epochs

@@ -21,7 +21,7 @@ pub use verified::Verified;
 const PURPOSE: &[u8] = b"pariksha candidate v1";
 
 /// The maximum length of a token. A typical token has about 400 bytes.
-const TOKEN_BYTES_MAX: usize = 1100;
+const TOKEN_BYTES_MAX: usize = 1200;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum TokenError {
@@ -86,6 +86,7 @@ mod tests {
             stays: Stays::default(),
             code: None,
             only: None,
+            test: None,
         }
     }
 

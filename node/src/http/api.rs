@@ -41,11 +41,12 @@ pub fn routes() -> impl Iterator<Item = Route> {
 fn without_token() -> [Route; 3] {
     [
         Route::post("sign_in", "/sign-in", sign_in::sign_in)
-            .summary("Sign in with a candidate's number and access code; wrong codes are rate-limited")
+            .summary("Sign in with a candidate's number and access code, or with a link for one test; wrong ones are rate-limited")
             .takes::<SignInForm>()
             .returns::<SignInReply>()
             .writes()
-            .problem(401, "`sign-in-refused`: number and code do not belong together, or `seated_at` says where the candidate sits.")
+            .problem(401, "`sign-in-refused`: number and code do not belong together, or `seated_at` says where the candidate sits. \
+                           `link-expired` or `link-refused`: get a new link.")
             .problem(409, BOARD_DAY),
         Route::get("list_nodes", "/nodes", sign_in::district_nodes)
             .summary("List the district's nodes, this one first")

@@ -257,7 +257,7 @@ pub(super) fn sitting_of<'a>(
     }
     let sitting = catalogue.sittings.get(&id);
     let theirs = sitting
-        .filter(|_| claims.covers(catalogue.original_of(id)))
+        .filter(|sitting| claims.covers(sitting, catalogue.original_of(id)))
         .filter(|sitting| eligibility::is_theirs(catalogue, backend.attempts().table(), sitting, candidate));
     theirs.ok_or_else(|| Problem::no_such_sitting(id))
 }

@@ -3,10 +3,12 @@
 
 mod board;
 mod receipt;
+mod sign_in;
 mod sitting;
 
 pub use board::{BoardForm, ShownNotices};
 pub use receipt::{CheckForm, CheckReply, SignatureState, SubmittedForm};
+pub use sign_in::{OnwardForm, SignInForm, SignInReply};
 pub use sitting::{SealedForm, SittingForm, SittingState, SittingsReply};
 
 use std::borrow::Cow;
@@ -16,7 +18,7 @@ use protocol::{
     earlier_code::may_be_of_earlier_code,
     epoch::Epoch,
     hash::Hash,
-    ids::{CandidateId, DeviceTag, DistrictId, ItemNo, PaperRef, ResponseSeq, Sequence, SittingId},
+    ids::{CandidateId, DistrictId, ItemNo, PaperRef, ResponseSeq, Sequence, SittingId},
     needs::Needs,
     order::Place,
     response::Response,
@@ -33,36 +35,6 @@ use crate::{
     },
     log::Durability,
 };
-
-/// The body of `POST sign-in`. A member `device`, which earlier pages send, is ignored.
-#[derive(Debug, Deserialize, JsonSchema)]
-pub struct SignInForm {
-    /// The number on the admit card.
-    pub candidate: CandidateId,
-    /// The access code as printed. Dashes, spaces and case do not matter.
-    pub access_code: String,
-}
-
-/// The reply to `POST sign-in`.
-#[derive(Debug, Serialize, JsonSchema)]
-pub struct SignInReply {
-    /// The token for `Authorization: Bearer`. It is valid at every node of the site that issued it.
-    pub token: String,
-    /// A random device tag for this sign-in. A start under this token counts as made by that device, unless its `proof`
-    /// or `begin` identifies another.
-    pub device: DeviceTag,
-    /// The candidate who signed in.
-    pub candidate: CandidateForm,
-    /// District time when the reply was made, by which the page sets its timer.
-    pub server_time: Instant,
-    /// The site's nodes, this one first.
-    pub nodes: Vec<NodeForm>,
-    /// The candidate's sittings.
-    pub sittings: Vec<SittingForm>,
-    /// The milliseconds until the page should list the sittings again. It is long while no sitting is near, and at most
-    /// 15 seconds in the two minutes before a sitting opens.
-    pub look_again_ms: u32,
-}
 
 /// The candidate who signed in, as they are listed for their current or next sitting.
 #[derive(Debug, Serialize, JsonSchema)]

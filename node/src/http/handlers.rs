@@ -3,6 +3,7 @@
 pub mod attempt;
 pub mod heartbeat;
 pub mod notices;
+mod onward;
 pub mod papers;
 pub mod photo;
 pub mod receipts;

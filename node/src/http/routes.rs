@@ -31,7 +31,7 @@ use super::{
     metrics::{self, SAVE_ROUTE},
     other_nodes,
     page::{self, Page},
-    portal,
+    portal, probe,
     problem::Problem,
 };
 
@@ -158,6 +158,7 @@ fn table(mut backend: Backend) -> Router {
         router.route(&format!("/api/v1{}", route.operation.path), route.handler)
     });
     v1.route("/api/openapi.json", get(openapi))
+        .route(probe::PATH, get(probe::answer))
         .method_not_allowed_fallback(async || Problem::method_not_allowed())
         .nest("/api", Router::new().fallback(async || Problem::not_found()))
         .merge(hall.unwrap_or_default())

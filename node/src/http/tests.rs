@@ -11,6 +11,7 @@ mod exam;
 mod hall;
 mod handed_in;
 mod keys;
+mod link;
 mod lobby;
 mod new_code;
 mod node;

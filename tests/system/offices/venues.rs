@@ -244,6 +244,7 @@ async fn a_stolen_disk_opens_nothing_elsewhere(scene: &Scene, north: &School, so
             stays: Stays::default(),
             code: catalogue.code(scene.seated_at(place)[0].candidate),
             only: None,
+            test: None,
         };
         let forged = scene
             .http

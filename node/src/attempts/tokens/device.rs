@@ -110,6 +110,7 @@ mod tests {
             stays: Stays::default(),
             code: None,
             only: None,
+            test: None,
         }
     }
 

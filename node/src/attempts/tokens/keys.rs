@@ -1,7 +1,7 @@
 //! The keys under which tokens are accepted: the current key, and earlier keys until they expire. The key is replaced
 //! when a node that knew it is removed, and candidates in an exam then stay signed in.
 
-use protocol::{feed::FormerTokenKey, hash::Hash, time::Instant, token::Claims};
+use protocol::{feed::FormerTokenKey, hash::Hash, sign_in_link::Sealed, time::Instant, token::Claims};
 
 use super::{TokenError, open_at_any_time};
 
@@ -28,6 +28,13 @@ impl Keys<'_> {
             return Err(TokenError::Expired);
         }
         Ok(claims)
+    }
+
+    /// Returns whether a link for one test was sealed for `code_hash`, under a key that is accepted at `now`.
+    pub fn has_sealed(&self, link: &Sealed, code_hash: Hash, now: Instant) -> bool {
+        let former = self.former.iter().filter(|former| now <= former.until);
+        let mut keys = std::iter::once(self.own).chain(former.map(|former| &former.key));
+        keys.any(|key| link.is_sealed_under(key, code_hash))
     }
 
     /// Decrypts a token without checking its expiry. For a token under a former key, `expires` is capped at the end of

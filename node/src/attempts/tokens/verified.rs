@@ -160,6 +160,7 @@ mod tests {
             stays: Stays::default(),
             code: None,
             only: None,
+            test: None,
         }
     }
 

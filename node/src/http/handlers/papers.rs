@@ -39,7 +39,7 @@ pub async fn paper(
     let mut sittings = catalogue.sittings.values();
     let sitting = sittings.find(|one| {
         one.paper == paper
-            && claims.covers(catalogue.original_of(one.id))
+            && claims.covers(one, catalogue.original_of(one.id))
             && is_theirs(&catalogue, table, one, candidate)
     });
     let found = sitting.zip(catalogue.papers.get(&paper));

@@ -83,7 +83,7 @@ pub async fn sittings(
     } else {
         // Check for the photo file on this thread. The sign-in has put its path into the kernel's cache, and a hand-off
         // to a blocking thread would cost more than the whole request.
-        let photo = backend.photos().is_some_and(|photos| photos.has(candidate.id));
+        let photo = claims.test.is_none() && backend.photos().is_some_and(|photos| photos.has(candidate.id));
         Json(SittingsReply {
             server_time: when.at,
             clock_error_ms: when.error_ms,
@@ -117,7 +117,7 @@ impl<'a> Lobby<'a> {
     ) -> Self {
         let sittings = catalogue.sittings.values();
         let theirs = sittings.filter(|sitting| {
-            claims.covers(catalogue.original_of(sitting.id))
+            claims.covers(sitting, catalogue.original_of(sitting.id))
                 && is_theirs(catalogue, backend.attempts().table(), sitting, candidate)
                 && !wall::is_barred(catalogue, sitting, now)
         });
@@ -131,7 +131,10 @@ impl<'a> Lobby<'a> {
             .find_map(first);
         let current = current.or(sittings.last()).map(|entry| entry.sitting);
         let listing = current.map_or_else(
-            || catalogue.any_listing(candidate),
+            || {
+                let in_test = claims.test.and_then(|test| catalogue.entrant(test, candidate.id));
+                in_test.map_or_else(|| catalogue.any_listing(candidate), Listing::new)
+            },
             |sitting| catalogue.listing(sitting, candidate),
         );
         Self {
@@ -162,6 +165,16 @@ impl<'a> Lobby<'a> {
 
     pub(super) fn forms(&self) -> Vec<SittingForm> {
         self.sittings.iter().map(LobbyEntry::form).collect()
+    }
+
+    /// Returns whether the candidate can still sit any of these sittings.
+    pub(super) fn has_anything_to_sit(&self) -> bool {
+        self.sittings.iter().any(|entry| {
+            !matches!(
+                entry.state,
+                SittingState::Submitted | SittingState::Closed | SittingState::Withdrawn
+            )
+        })
     }
 
     /// Returns the milliseconds until the page should poll again.

@@ -60,7 +60,7 @@ pub async fn start(
     // If the device's token proves that the attempt has begun, skip the checks for a new attempt: the clock, the peers
     // and other open exams.
     if stay.is_none() {
-        may_begin(&backend, &catalogue, candidate, key)?;
+        may_begin(&backend, &catalogue, candidate, key, &bearer)?;
     }
     let offered = catalogue.electives.get(&sitting.paper);
     let listing = catalogue.listing(sitting, candidate);
@@ -92,6 +92,7 @@ pub async fn start(
         expires: backend.token_expires(now, Some(deadline)),
         code: bearer.code,
         only: bearer.only,
+        test: bearer.test,
         ..claims.started(claim(&state, epoch, deadline, offered), &state.merged.epochs)
     };
     let answer = StartReply {
@@ -224,14 +225,18 @@ fn may_begin(
     catalogue: &Catalogue,
     candidate: &Candidate,
     key: AttemptKey,
+    bearer: &Claims,
 ) -> Result<(), Problem> {
     if catalogue.is_closed_test(key.sitting) && !backend.attempts().table().has_begun(key) {
         return Err(StartRefusal::Closed.into());
     }
     time_is_known(backend, key)?;
     peers_are_known(backend, catalogue, key)?;
-    other_open(backend, catalogue, candidate, key.sitting)
-        .map_or(Ok(()), |other| Err(Problem::other_exam_open(other)))
+    let Some(other) = other_open(backend, catalogue, candidate, key.sitting) else {
+        return Ok(());
+    };
+    // A link for one test does not even reveal the title of another.
+    Err(Problem::other_exam_open(bearer.test.is_none().then_some(other)))
 }
 
 /// Refuses a new attempt while the time is unconfirmed, because its deadline could not be computed. An attempt that has

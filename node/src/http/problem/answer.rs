@@ -11,7 +11,7 @@ use serde::Serialize;
 use serde_json::{Map, Value};
 
 use super::Problem;
-use crate::http::forms::HeldResponse;
+use crate::http::forms::{HeldResponse, OnwardForm};
 
 /// An error in the format of RFC 9457.
 #[derive(Serialize, JsonSchema)]
@@ -53,6 +53,9 @@ pub(in crate::http) struct Extensions {
     /// where the candidate is seated.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(in crate::http) venue: Option<String>,
+    /// With `sign-in-refused`, and with `board-day` at a sign-in: where a slip's link leads on to.
+    #[serde(flatten)]
+    pub(in crate::http) onward: OnwardForm,
     /// With `token-invalid`: the candidate has a new access code. An attempt's token can still save responses.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(in crate::http) code_replaced: Option<bool>,

@@ -32,11 +32,9 @@ impl Problem {
     }
 
     /// Returns the 409 for a start while the candidate has a running attempt in `other`.
-    pub fn other_exam_open(other: &Sitting) -> Self {
-        let detail = format!(
-            "your exam \"{}\" is still open; hand it in first, or go on with it",
-            other.title
-        );
+    pub fn other_exam_open(other: Option<&Sitting>) -> Self {
+        let named = other.map_or("other exam".into(), |other| format!("exam \"{}\"", other.title));
+        let detail = format!("your {named} is still open; hand it in first, or go on with it");
         Self::new(
             "other-exam-open",
             "Another exam is open",

@@ -1,5 +1,5 @@
-//! The refusals of a sign-in, and its end by a new access code. The refusals share one slug, so that a client that
-//! knows only the basic refusal treats them all as final.
+//! The refusals of a sign-in, and its end by a new access code. The refusals of a number and code share one slug, so
+//! that a client that knows only the basic refusal treats them all as final.
 
 use axum::http::StatusCode;
 use protocol::wire::whereabouts::Whereabouts;
@@ -36,6 +36,28 @@ impl Problem {
             ..Self::sign_in_refused()
         }
         .with(&more)
+    }
+
+    /// Returns the 401 for a link for one test that is not valid here. It never reveals why.
+    pub fn link_refused() -> Self {
+        let detail = "this link opens no test at this exam server; get a new link where this one came from";
+        Self::new(
+            "link-refused",
+            "The link is not valid",
+            StatusCode::UNAUTHORIZED,
+            detail,
+        )
+    }
+
+    /// Returns the 401 for a genuine link for one test whose time is over.
+    pub fn link_expired() -> Self {
+        let detail = "this link has expired; get a new one where it came from, everything that was saved is still there";
+        Self::new(
+            "link-expired",
+            "The link has expired",
+            StatusCode::UNAUTHORIZED,
+            detail,
+        )
     }
 
     /// Returns the 401 for a token whose access code was replaced. It has the slug on which every client signs in again.

@@ -34,13 +34,23 @@ const MOCK_PLAN: Plan = Plan {
 };
 
 const EXAM_PAGE: &str = "../../../node/web/";
-/// The file with replacement wording for a class test on one PC, where a board's vocabulary does not fit.
+/// The file with replacement wording for tests, where a board's vocabulary does not fit.
 const CLASS_WORDS: &str = "class_words.json";
+/// The script that `go.html` includes.
+const GO_SCRIPT: &str = "portal/js/go.js";
 /// The exam page's styles that the portal builds on.
 const STYLES: [&str; 3] = ["css/1_base.css", "css/2_exam.css", "css/6_direction.css"];
 
 fn main() -> Result<(), Failed> {
-    for own in ["js", "css", "locales", "mock", "index.html", "busy.html"] {
+    for own in [
+        "js",
+        "css",
+        "locales",
+        "mock",
+        "index.html",
+        "busy.html",
+        "go.html",
+    ] {
         println!("cargo::rerun-if-changed={own}");
     }
     for borrowed in ["js", "css", "locales", CLASS_WORDS] {
@@ -49,10 +59,16 @@ fn main() -> Result<(), Failed> {
     let root = PathBuf::from(env::var("CARGO_MANIFEST_DIR")?);
     let exam_page = root.join(EXAM_PAGE);
     let mut sources = sources(&root, &exam_page)?;
+    let go_script = sources.remove(GO_SCRIPT).ok_or("js/go.js is missing")?;
+    let go = go_page(&root, &go_script)?;
     let mock = mock_test(&root, &exam_page, &sources)?;
     sources.retain(|name, _| !name.starts_with(MOCK_PLAN.own_prefix));
     let (mut files, maps) = scripts(&sources, &PLAN)?;
     files.extend(texts(&root, &languages(&exam_page)?, &files)?);
+    files.insert(
+        format!("locales/{CLASS_WORDS}"),
+        fs::read_to_string(exam_page.join(CLASS_WORDS))?,
+    );
     let mut styles = STYLES.map(|name| exam_page.join(name)).to_vec();
     styles.extend(listed(&root.join("css"), "css")?);
     files.insert("app.css".to_owned(), style(&styles)?);
@@ -64,7 +80,8 @@ fn main() -> Result<(), Failed> {
 
     let version = hash(&serde_json::to_string(&files)?);
     let busy = fs::read_to_string(root.join("busy.html"))?;
-    let policy = policy(&busy)?;
+    let go_policy = policy(&go, "", "https:")?;
+    let policy = policy(&busy, "'self' ", "'self'")?;
     for (name, source) in [("index.html", "index.html"), ("mock.html", "mock/index.html")] {
         let document = fs::read_to_string(root.join(source))?;
         files.insert(name.to_owned(), document.replace("{{version}}", &version));
@@ -75,8 +92,12 @@ fn main() -> Result<(), Failed> {
     let constants = format!(
         "/// The folder of all files but the documents. It changes whenever one of them does.\n\
          pub const VERSION: &str = {version:?};\n\
-         /// The header's value for all documents.\n\
-         pub const CONTENT_SECURITY_POLICY: &str = {policy:?};\n"
+         /// The header's value for all documents but [`GO`].\n\
+         pub const CONTENT_SECURITY_POLICY: &str = {policy:?};\n\
+         /// The page that leads a sign-in link to an exam server. The portal replaces `{{{{districts}}}}` in it.\n\
+         pub const GO: &str = {go:?};\n\
+         /// The header's value for [`GO`], which calls the exam servers.\n\
+         pub const GO_CONTENT_SECURITY_POLICY: &str = {go_policy:?};\n"
     );
     embed(&files, &constants)
 }
@@ -147,17 +168,30 @@ fn mock_test(root: &Path, exam_page: &Path, sources: &Files) -> Result<Files, Fa
     Ok(files)
 }
 
-/// Builds the Content Security Policy. It allows the portal's own files, and the inline style of `busy.html`, which
-/// must not need a second request.
-fn policy(busy: &str) -> Result<String, Failed> {
-    let (style, _) = busy
-        .split_once("<style>")
-        .and_then(|(_, rest)| rest.split_once("</style>"))
-        .ok_or("busy.html has no style")?;
-    let style = STANDARD.encode(Sha256::digest(style));
+/// Returns `go.html` with its script, without the lines that are comments.
+fn go_page(root: &Path, script: &str) -> Result<String, Failed> {
+    let lines = script.lines().map(str::trim);
+    let code: Vec<_> = lines
+        .filter(|line| !line.is_empty() && !line.starts_with(['/', '*']))
+        .collect();
+    Ok(fs::read_to_string(root.join("go.html"))?.replace("{{script}}", &code.join("\n")))
+}
+
+/// Builds a Content Security Policy. It allows scripts and styles from `files`, requests to `connections`, and the
+/// inline style and script of `document`, which must not need a second request.
+fn policy(document: &str, files: &str, connections: &str) -> Result<String, Failed> {
+    let hash_of = |begin: &str, end: &str| {
+        let inline = document
+            .split_once(begin)
+            .and_then(|(_, rest)| rest.split_once(end));
+        let (text, _) = inline.ok_or_else(|| format!("a document has no {begin}"))?;
+        Ok::<_, Failed>(STANDARD.encode(Sha256::digest(text)))
+    };
+    let (script, style) = (hash_of("<script>", "</script>")?, hash_of("<style>", "</style>")?);
     Ok(format!(
-        "default-src 'none'; script-src 'self'; style-src 'self' 'sha256-{style}'; connect-src 'self'; \
-         img-src 'self' data: blob:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+        "default-src 'none'; script-src {files}'sha256-{script}'; style-src {files}'sha256-{style}'; \
+         connect-src {connections}; img-src 'self' data: blob:; base-uri 'none'; form-action 'none'; \
+         frame-ancestors 'none'"
     ))
 }
 

@@ -81,6 +81,9 @@ pub struct BoardView {
     pub exam_servers: BTreeMap<String, Vec<String>>,
     /// The exams that have a live or scheduled publication, newest first.
     pub exams: Vec<ExamView>,
+    /// Whether the portal has the marks of any test.
+    #[serde(default)]
+    pub has_tests: bool,
 }
 
 #[derive(Debug, Clone, Serialize, Deserialize)]

@@ -5,12 +5,13 @@
 //! |---|---|
 //! | [`listener`], [`admission`], [`tls`] | connections, and admission control |
 //! | [`route`], [`body`] | decoding requests |
-//! | [`visitors`], [`centre`], [`static_files`], [`operators`] | the handlers |
+//! | [`visitors`], [`centre`], [`static_files`], [`go`], [`operators`] | the handlers |
 //! | [`reply`], [`refusal`] | encoding replies; only the latter chooses an error's status |
 
 mod admission;
 mod body;
 mod centre;
+mod go;
 mod listener;
 mod operators;
 mod quota;
@@ -53,7 +54,9 @@ pub(crate) struct PublicSite {
     is_behind_proxy: bool,
     files: StaticFiles,
     /// The encoded reply for `/api/v1/board`, cached because every visitor requests it.
-    board: Cache<(u64, usize), Encoded>,
+    board: Cache<((u64, usize), bool), Encoded>,
+    /// The encoded page `/go`, by the generation of the files.
+    go: Cache<u64, Encoded>,
     bodies: Bodies,
     /// There are three worker pools, so that slow fsyncs do not block readers, and a crowd of visitors does not block
     /// the centre.
@@ -70,6 +73,7 @@ impl PublicSite {
             admission,
             is_behind_proxy: settings.behind_proxy,
             board: Cache::new(0),
+            go: Cache::new(0),
             bodies: Bodies::new(),
             readers: Workers::for_reading(),
             writers: Workers::for_writing(),
@@ -80,6 +84,8 @@ impl PublicSite {
     async fn dispatch(&self, route: Route, head: &Parts, body: &mut RequestBody, peer: Peer) -> Reply {
         match route {
             Route::Health => reply::text("ok\n"),
+            // This costs no more than the busy page, and a crowd at the marks must not keep anybody from a test.
+            Route::Go => go::respond(self, &head.headers),
             Route::Centre(route) => centre::respond(self, route, head, body, peer).await,
             Route::Page | Route::Api(_) if peer.seat == Seat::Overflow => {
                 self.portal.metrics.shed.inc();

@@ -139,6 +139,7 @@ impl Board {
             notices: Vec::new(),
             notices_revision: None,
             exam_servers: [].into(),
+            district_ids: [].into(),
             hides_objections_url: false,
             objections_url: Some(url.into()),
             takes_sheet_objections: true,

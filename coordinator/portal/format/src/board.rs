@@ -4,7 +4,7 @@
 use std::{collections::BTreeMap, io::Write};
 
 use exams::{board::Contact, portal::Notice, tlog::BoardKey};
-use protocol::{time::Instant, zone::Zone};
+use protocol::{ids::DistrictId, time::Instant, zone::Zone};
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -31,6 +31,9 @@ pub struct Board {
     /// portal of 0.7.0 ignores them.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub exam_servers: BTreeMap<String, Vec<String>>,
+    /// The ids by which sign-in links name the districts of `exam_servers`. A centre of 0.8.0 sends none.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub district_ids: BTreeMap<String, DistrictId>,
     /// The address of the only portal that accepts objections. The other portals send candidates there.
     pub objections_url: Option<String>,
     /// Whether the other portals must not link to `objections_url`, because officers have not approved it.

@@ -14,7 +14,9 @@
  * @typedef {{at: number, text: Record<string, string>}} Notice
  * @typedef {{telephone: string, email: string, privacy: Record<string, string>}} Contact
  * @typedef {{exam: string, title: string, publications: Heading[], next_at: number | null}} ExamView
- * @typedef {{name: string, contact: Contact, key: string, notices: Notice[], exam_servers?: Record<string, string[]>, exams: ExamView[]}} BoardView
+ * @typedef {{
+ *   name: string, contact: Contact, key: string, notices: Notice[], exam_servers?: Record<string, string[]>, exams: ExamView[], has_tests?: boolean,
+ * }} BoardView
  * @typedef {Partial<Record<Status, number>>} Counts
  * @typedef {{group: string, pass: string, max: string, needed: string}} PassMark
  * @typedef {{

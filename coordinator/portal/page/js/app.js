@@ -3,15 +3,17 @@ import { watchSignIns } from "../../../../node/web/js/device/last_sign_in.js";
 import { directionOf } from "../../../../node/web/js/direction.js";
 import { button, h } from "../../../../node/web/js/dom.js";
 import { wait } from "../../../../node/web/js/waiting.js";
-import { NAMES, speakerOf } from "../../../../node/web/js/words.js";
+import { CLASS_WORDS, NAMES, speakerOf } from "../../../../node/web/js/words.js";
 import { contact } from "./contact.js";
 import { showExam, showExams } from "./exam_screen.js";
 import { drawFrame } from "./frame.js";
+import { followLink, takeLink } from "./link.js";
 import { link, outcome } from "./pieces.js";
 import { Refused, isRefused } from "./requests.js";
 import { routeOf } from "./routes.js";
 import { showSignIn } from "./sign_in_screen.js";
 import { keep, keepLanguage, kept, keptLanguage } from "./storage.js";
+import { testSpeakerOf } from "./test_words.js";
 import { View } from "./view.js";
 import { Visit } from "./visit.js";
 
@@ -19,6 +21,10 @@ import { Visit } from "./visit.js";
 
 const WORDS_RETRY_MS = 3_000;
 const MEDIUM_WAIT_MS = 4_000;
+/** How long the first screen waits to learn whether the portal has only tests. */
+const BOARD_WAIT_MS = 1_500;
+/** The screens that speak of the board to everybody. */
+const BOARDS_SCREENS = ["check", "check-file", "public", "publication"];
 
 /** A browser never asks again for a module that did not come, until the page is loaded anew. */
 let needsReload = false;
@@ -56,10 +62,16 @@ const SCREENS = new Map([
 const shell = { visit: new Visit(), language: "en", say: (name) => name, redraw, choose };
 /** @type {View | undefined} */
 let shown;
+let hasTestWords = false;
+
+/** On one PC all texts have a test's words already. */
+const needsTestWords = () => !CLASS_WORDS && shell.visit.hasOnlyTests && !BOARDS_SCREENS.includes(routeOf(location.hash)[0]);
 
 /** @param {string} language */
 async function speak(language) {
-  Object.assign(shell, { say: await speakerOf(language), language });
+  const [usual, isTest] = [await speakerOf(language), needsTestWords()];
+  Object.assign(shell, { say: isTest ? await testSpeakerOf(language).catch(() => usual) : usual, language });
+  hasTestWords = isTest;
   Object.assign(document.documentElement, { lang: language, dir: directionOf(language) });
 }
 
@@ -83,11 +95,13 @@ function nextView() {
 }
 
 async function redraw() {
+  if (hasTestWords !== needsTestWords()) await speak(shell.language);
   let view = nextView();
   const [name, ...parts] = routeOf(location.hash);
   try {
-    if (await takesMedium(view)) view = nextView();
-    await (SCREENS.get(name) ?? showExams)(view, ...parts);
+    const { link: linked } = shell.visit;
+    if (!linked && await takesMedium(view)) view = nextView();
+    await (linked && !name ? followLink(view, linked) : (SCREENS.get(name) ?? showExams)(view, ...parts));
   } catch (error) {
     if (view.signal.aborted) return;
     if (isRefused(error, "signed-out")) showSignIn(view);
@@ -139,8 +153,16 @@ function leaveIfOver() {
   if (shown) redraw();
 }
 
+/** A link that is opened in a tab that already shows the portal changes only the fragment. */
+function followAddress() {
+  const language = takeLink(shell.visit);
+  return language ? choose(language) : redraw();
+}
+
 async function start() {
+  const linked = takeLink(shell.visit);
   leaveIfOver();
+  const board = Promise.race([shell.visit.board().catch(() => {}), wait(BOARD_WAIT_MS)]);
   watchSignIns(leaveIfOver);
   // On one PC, the exam page hands its language over.
   const handed = /^\?lang=(\w+)$/u.exec(location.search)?.[1];
@@ -148,12 +170,13 @@ async function start() {
     keepLanguage(handed);
     history.replaceState(null, "", location.pathname + location.hash);
   }
-  const wanted = [keptLanguage(), kept("medium"), ...navigator.languages.map((each) => each.slice(0, 2))];
-  const language = wanted.find((each) => Object.hasOwn(NAMES, each)) ?? "en";
+  const wanted = [linked, keptLanguage(), kept("medium"), ...navigator.languages.map((each) => each.slice(0, 2))];
+  const language = wanted.find((each) => Object.hasOwn(NAMES, each ?? "")) ?? "en";
   // Without its texts the page has nothing to show.
   while (!(await speak(language).then(() => true, () => false))) await wait(WORDS_RETRY_MS);
+  if (!shell.visit.who && !shell.visit.link) await board;
   history.scrollRestoration = "manual";
-  addEventListener("hashchange", redraw);
+  addEventListener("hashchange", followAddress);
   // A link to the address that is open changes no hash, but must lead to its question all the same.
   addEventListener("click", ({ target }) => target instanceof Element && target.closest("a")?.href === location.href && redraw());
   redraw();

@@ -16,13 +16,22 @@ import { TONES, resultOf, withoutMarks } from "./result.js";
  */
 
 /**
+ * A programme's certificate is for many tests, so it does not appear under the title of one.
+ * @param {MyExam[]} exams
+ */
+const isOnlyOne = (exams) => exams.length === 1 && !exams[0].completion;
+
+/** @param {View} view */
+const listTitle = ({ say, visit }) => say(visit.hasOnlyTests ? "test.mine" : "exam.mine");
+
+/**
  * Most have one exam, and see it at once.
  * @param {View} view
  */
 export async function showExams(view) {
   const { say } = view;
   const exams = await view.exams();
-  if (exams.length === 1) return showExam(view, exams[0].exam);
+  if (isOnlyOne(exams)) return showExam(view, exams[0].exam);
   const line = (/** @type {MyExam} */ { exam, title, publication, result, hold, is_test: isTest }) => way("exam", ["exam", exam], title, [
     isTest ? dayOf(publication.live_at, view.language) : say(`stage.${publication.stage}`), " ",
     (isTest || CLASS_WORDS) && result?.marks && [outOf(result.marks.counted), " "],
@@ -31,7 +40,7 @@ export async function showExams(view) {
       && badge(TONES[result.status], say(result.is_being_checked ? "test.checked" : `status.${result.status}`)),
   ]);
   return view.show(
-    h("h1", {}, say("exam.mine")), h("p", { class: "lead" }, h("bdi", {}, exams[0]?.person.name)), faultOf(view, exams[0]),
+    h("h1", {}, listTitle(view)), h("p", { class: "lead" }, h("bdi", {}, exams[0]?.person.name)), faultOf(view, exams[0]),
     completionOf(view, exams[0]), exams.map(line), districts(view), news(view));
 }
 
@@ -64,11 +73,10 @@ export async function showExam(view, name) {
   const exam = await view.exam(name);
   const isProvisional = exam.publication.stage === "provisional";
   view.show(
-    (await view.exams()).length > 1 && back([], say("exam.mine")),
+    !isOnlyOne(await view.exams()) && back([], listTitle(view)),
     h("h1", {}, h("bdi", {}, exam.title)),
     h("p", { class: "lead" }, h("bdi", {}, exam.person.name), " · ", h("bdi", {}, String(exam.person.number))),
     faultOf(view, exam),
-    (await view.exams()).length === 1 && completionOf(view, exam),
     isProvisional && provisionalOf(view, exam),
     exam.result && resultOf(view, exam, exam.result),
     !isProvisional && exam.has_sheet && way("sheet", ["sheet", name], say("sheet.title")),

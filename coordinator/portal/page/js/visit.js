@@ -9,6 +9,11 @@ export const FRESH_MS = 60_000;
 export class Visit {
   /** @type {{number: number, code: string, signIn?: import("../../../../node/web/js/device/last_sign_in.js").SignInNote} | null} */
   who = kept("who");
+  /**
+   * The number and code of a slip's link that has opened nothing yet. They stay in memory only.
+   * @type {{number: number, code: string} | null}
+   */
+  link = null;
   /** @type {Map<string, {value: any, at: number}>} */
   #replies = new Map();
   /** @type {{coming: Promise<import("./api.js").BoardView>, at: number} | null} */
@@ -42,8 +47,17 @@ export class Visit {
    */
   async signIn(who, exams) {
     this.who = { ...who, signIn: await noteSignIn(who.number, who.code) };
+    this.link = null;
     keep("who", this.who);
+    keep("only-tests", exams.every((exam) => exam.is_test));
     this.#replies.set("me", { value: exams, at: Date.now() });
+  }
+
+  /** Whether the visitor has only tests, as far as the page can know. */
+  get hasOnlyTests() {
+    if (this.link) return true;
+    if (this.who) return kept("only-tests") === true;
+    return Boolean(this.lastBoard?.has_tests) && this.lastBoard?.exams.length === 0;
   }
 
   /** Whether a sign-in or sign-out on another page has ended this session. */
@@ -56,6 +70,7 @@ export class Visit {
     // If another person's sign-in ended this one, theirs goes on.
     if (this.who && !this.isOver) noteSignOut();
     this.who = null;
+    this.link = null;
     this.#replies = new Map();
     forgetAll();
   }

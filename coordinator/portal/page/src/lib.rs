@@ -1,5 +1,5 @@
 //! The portal's page as files. `index.html` is served at `/`, and `busy.html` in its place under overload. `mock.html` is served
-//! at `/mock`. All others are served at `/{VERSION}/{name}`, and never change there.
+//! at `/mock`, and [`GO`] at `/go`. All others are served at `/{VERSION}/{name}`, and never change there.
 
 pub use page::{File, LANGUAGES};
 

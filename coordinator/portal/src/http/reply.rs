@@ -14,6 +14,7 @@ use serde::Serialize;
 use crate::library::Coding;
 
 pub(super) const JSON: &str = "application/json";
+pub(super) const HTML: &str = "text/html; charset=utf-8";
 pub(super) const TEXT: &str = "text/plain; charset=utf-8";
 
 /// The minimum size of a body that is compressed. A smaller one fits into the first packets anyway, and is not worth
@@ -22,17 +23,22 @@ const COMPRESSED_FROM_BYTES: usize = 4096;
 
 pub(super) type Reply = Response<Full<Bytes>>;
 
-/// A JSON body that is encoded and compressed once, because it is sent many times.
+/// A body that is encoded and compressed once, because it is sent many times.
 #[derive(Clone)]
 pub(super) struct Encoded {
+    content_type: &'static str,
     plain: Bytes,
     gzip: Option<Bytes>,
 }
 
 impl Encoded {
     pub(super) fn new(value: &impl Serialize) -> Self {
-        let plain = to_json(value);
+        Self::from_bytes(JSON, to_json(value))
+    }
+
+    pub(super) fn from_bytes(content_type: &'static str, plain: Vec<u8>) -> Self {
         Self {
+            content_type,
             gzip: gzip(&plain, Compression::best()),
             plain: plain.into(),
         }
@@ -40,8 +46,8 @@ impl Encoded {
 
     pub(super) fn reply(self, coding: Coding) -> Reply {
         match self.gzip.filter(|_| coding == Coding::Gzip) {
-            Some(packed) => coded_json(packed, Coding::Gzip),
-            None => of(JSON, self.plain),
+            Some(packed) => with(of(self.content_type, packed), header::CONTENT_ENCODING, "gzip"),
+            None => of(self.content_type, self.plain),
         }
     }
 }

@@ -4,7 +4,7 @@
 
 use hyper::{Method, Uri};
 use portal_format::{FileName, is_exam_name, wire};
-use protocol::{hash::Hash, ids::CandidateId};
+use protocol::{hash::Hash, ids::CandidateId, sign_in_link::PORTAL_PATH};
 
 use crate::service::Subject;
 
@@ -13,6 +13,8 @@ const SEGMENTS_MAX: usize = 8;
 
 pub(super) enum Route {
     Health,
+    /// The page that leads a sign-in link to an exam server.
+    Go,
     /// Any other path, which may be a static file of the page.
     Page,
     /// A path under `/api`. `None` if there is no such operation.
@@ -85,6 +87,8 @@ impl Route {
             Self::Centre(CentreRoute::parse(method, &segments))
         } else if (method, path) == ("GET", "/healthz") {
             Self::Health
+        } else if (method, path) == ("GET", PORTAL_PATH) {
+            Self::Go
         } else {
             Self::Page
         }
@@ -94,7 +98,7 @@ impl Route {
     /// routes.
     pub(super) fn parse_forwarded(method: &Method, path: &str) -> Self {
         match Self::parse(method, path) {
-            Self::Centre(_) | Self::Health => Self::Api(None),
+            Self::Centre(_) | Self::Health | Self::Go => Self::Api(None),
             route @ (Self::Page | Self::Api(_)) => route,
         }
     }
@@ -103,6 +107,7 @@ impl Route {
     pub(super) fn name(&self) -> &'static str {
         match self {
             Self::Health => "health",
+            Self::Go => "go",
             Self::Page => "page",
             Self::Api(None) | Self::Centre(None) => "unknown",
             Self::Api(Some(route)) => match route {

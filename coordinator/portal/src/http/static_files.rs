@@ -101,6 +101,11 @@ impl StaticFiles {
         Some(reply::with(reply, header::CACHE_CONTROL, "no-cache"))
     }
 
+    /// Returns the security headers of every document.
+    pub(super) fn document_headers(&self) -> HeaderMap {
+        self.document_headers.clone()
+    }
+
     pub(super) fn busy(&self, headers: &HeaderMap) -> Reply {
         self.document(BUSY, headers)
     }
@@ -114,7 +119,7 @@ impl StaticFiles {
 
 fn encoded(file: &File, headers: &HeaderMap) -> Reply {
     let content_type = match file.name.rsplit('.').next() {
-        Some("html") => "text/html; charset=utf-8",
+        Some("html") => reply::HTML,
         Some("css") => "text/css; charset=utf-8",
         Some("js") => "text/javascript; charset=utf-8",
         Some("json" | "map") => reply::JSON,

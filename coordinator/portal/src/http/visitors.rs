@@ -45,11 +45,11 @@ pub(super) async fn respond(
     };
     match route.ok_or(Refusal::NotFound)? {
         ApiRoute::Board => {
-            let snapshot = site.portal.snapshot();
-            let encode = || Ok::<_, Error>((Encoded::new(&snapshot.board()), 1));
+            let (snapshot, tests) = (site.portal.snapshot(), site.portal.tests.status());
+            let encode = || Ok::<_, Error>((Encoded::new(&snapshot.board(&tests)), 1));
             Ok(site
                 .board
-                .get_or_load(snapshot.board_version(), encode)?
+                .get_or_load((snapshot.board_version(), tests.count > 0), encode)?
                 .reply(coding))
         }
         ApiRoute::Publication(exam, number, part) => {

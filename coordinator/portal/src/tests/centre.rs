@@ -193,6 +193,7 @@ impl Centre {
                 notices: Vec::new(),
                 notices_revision: None,
                 exam_servers: [].into(),
+                district_ids: [].into(),
                 hides_objections_url: false,
                 objections_url: Some(URL.into()),
                 takes_sheet_objections: false,

@@ -11,7 +11,10 @@ use std::{
 use exams::Stage;
 use flate2::read::GzDecoder;
 use portal_page::{CONTENT_SECURITY_POLICY, FILES, VERSION};
-use protocol::{ids::CandidateId, paper::Paper};
+use protocol::{
+    ids::{CandidateId, DistrictId},
+    paper::Paper,
+};
 use tempfile::TempDir;
 use tokio_rustls::rustls::{
     ClientConfig, ClientConnection, RootCertStore, StreamOwned, crypto::aws_lc_rs, pki_types::CertificateDer,
@@ -48,6 +51,38 @@ fn secured(
     let mut stream = portal.connect();
     client.complete_io(&mut stream).ok()?;
     Some(StreamOwned::new(client, stream))
+}
+
+#[test]
+fn the_way_in_is_one_small_document_that_follows_the_districts() {
+    let mut portal = Running::with(|_| ());
+    assert!(
+        !portal
+            .send("GET /go", &[], b"")
+            .assert(200)
+            .text()
+            .contains("exam.example.org")
+    );
+    for id in 1..=36 {
+        let (board, name) = (&mut portal.centre.board, format!("</script>{id}"));
+        let urls = [1, 2].map(|node| format!("https://district-{id}-{node}.exam.example.org"));
+        board.exam_servers.insert(name.clone(), urls.into());
+        board.district_ids.insert(name, DistrictId(id));
+    }
+    portal.send_small_files();
+    let page = portal.send("GET /go?to=Pune", &[], b"");
+    assert!(
+        page.text().contains("https://district-36-2.exam.example.org") && page.text().contains("\"id\":36")
+    );
+    assert_eq!(page.text().matches("</script>").count(), 2);
+    assert_eq!(page.header("referrer-policy"), Some("strict-origin"));
+    let policy = page.header("content-security-policy").unwrap();
+    assert!(
+        policy.starts_with("default-src 'none'; script-src 'sha256-"),
+        "{policy}"
+    );
+    let packed = portal.send("GET /go", &["Accept-Encoding: gzip"], b"");
+    assert!(packed.body.len() < 4_000, "{}", packed.body.len());
 }
 
 #[test]

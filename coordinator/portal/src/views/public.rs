@@ -2,6 +2,8 @@
 
 use std::cmp::Reverse;
 
+use portal_format::wire::TestsStatus;
+
 use super::{Snapshot, groups, heading, key_of, key_view};
 use crate::{
     api::{BoardView, ExamView, KeyView, PublicationView, Refusal},
@@ -11,7 +13,7 @@ use crate::{
 
 impl Snapshot {
     /// Builds the view for the start page. It reads no file, so it does not block.
-    pub(crate) fn board(&self) -> BoardView {
+    pub(crate) fn board(&self, tests: &TestsStatus) -> BoardView {
         let mut exams: Vec<_> = self
             .catalogue
             .exams
@@ -31,10 +33,11 @@ impl Snapshot {
             notices: self.catalogue.board.notices.clone(),
             exam_servers: self.catalogue.board.exam_servers.clone(),
             exams,
+            has_tests: tests.count > 0,
         }
     }
 
-    /// Returns a cache key: two snapshots with the same version have the same [`Self::board`].
+    /// Returns a cache key: two snapshots with the same version have the same [`Self::board`] for the same tests.
     pub(crate) fn board_version(&self) -> (u64, usize) {
         let live = self.catalogue.exams.values().flat_map(|exam| exam.live(self.now));
         (self.catalogue.generation, live.count())

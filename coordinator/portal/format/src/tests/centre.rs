@@ -249,6 +249,7 @@ pub(super) fn board() -> Board {
         }],
         notices_revision: None,
         exam_servers: [].into(),
+        district_ids: [].into(),
         hides_objections_url: false,
         objections_url: Some("https://results.example.org".into()),
         takes_sheet_objections: false,

@@ -195,6 +195,14 @@ fn write_board(service: &Service, out: impl Write) -> Result<(), ServiceError> {
     let held = service.centre.read(State::portal_board);
     let details = service.centre.read(State::board_details);
     let taker = held.portals.into_iter().find(|one| one.takes_objections);
+    let (exam_servers, district_ids) = service.centre.read(|state| {
+        let listed = state.listed_exam_servers();
+        let districts = state
+            .districts()
+            .filter(|(_, row)| listed.contains_key(&row.name));
+        let ids = districts.map(|(id, row)| (row.name.clone(), id)).collect();
+        (listed, ids)
+    });
     let board = Board {
         name: if details.name.is_empty() {
             held.name
@@ -205,7 +213,8 @@ fn write_board(service: &Service, out: impl Write) -> Result<(), ServiceError> {
         notices: held.notices,
         notices_revision: notices_revision.map(|at| at.0),
         zones: service.centre.read(|state| state.zone_history().to_vec()),
-        exam_servers: service.centre.read(State::listed_exam_servers),
+        exam_servers,
+        district_ids,
         takes_sheet_objections: true,
         hides_objections_url: service.centre.read(State::hides_objections_url),
         objections_url: taker.map(|one| one.url),

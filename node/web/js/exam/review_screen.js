@@ -61,6 +61,7 @@ class ReviewScreen {
     const { unheardSince } = attempt.record;
     this.takenOver = unheardSince ? say("reviewTakenOver", { time: hourOf(unheardSince) }) : "";
     this.open = h("p", { "data-open": true });
+    this.marked = h("p", {});
     const warnings = [
       this.trouble, this.status, this.drafts && h("p", { class: "error" }, this.drafts), this.missing && h("p", { class: "notice" }, this.missing),
       this.takenOver && h("p", { class: "notice" }, this.takenOver),
@@ -80,8 +81,8 @@ class ReviewScreen {
   #ofTest(warnings) {
     const { say, test } = this.player;
     return [
-      h("div", { class: "ending", "data-view": "review" }, h("h1", {}, say("submitAsk")), warnings, this.sum, this.open, this.palette.elements,
-        h("p", {}, say(test?.isUnsupervised ? "submitFinal" : "reviewHint")), this.submit),
+      h("div", { class: "ending", "data-view": "review" }, h("h1", {}, say("submitAsk")), warnings, this.sum, this.open, this.marked,
+        this.palette.elements, h("p", {}, say(test?.isUnsupervised ? "submitFinal" : "reviewHint")), this.submit),
       bottomBar(h("div", { class: "one-row" }, this.back)),
     ];
   }
@@ -89,12 +90,14 @@ class ReviewScreen {
   /** A test names the questions that are unanswered or marked, and offers only those. */
   #updateTest() {
     const { say, attempt: { answers } } = this.player;
-    const places = this.items.flatMap((item, at) => (answers.get(item)?.response == null ? [at + 1] : []));
+    const where = (/** @type {(item: number) => unknown} */ isSo) => this.items.flatMap((item, at) => (isSo(item) ? [at + 1] : []));
+    const [places, marked] = [where((item) => answers.get(item)?.response == null), where((item) => answers.get(item)?.marked)];
     setText(this.sum, say("answeredOf", { answered: this.items.length - places.length, count: this.items.length }));
     setText(this.open, places.length > 0 ? say("stillOpen", { places: places.join(", ") }) : "");
+    setText(this.marked, marked.length > 0 ? `${say("marked")}: ${marked.join(", ")}` : "");
     this.open.classList.toggle("notice", places.length > 0);
     this.palette.buttons.forEach((each, at) => {
-      /** @type {HTMLElement} */ (each.parentElement).hidden = !places.includes(at + 1) && !answers.get(this.items[at])?.marked;
+      /** @type {HTMLElement} */ (each.parentElement).hidden = !places.includes(at + 1) && !marked.includes(at + 1);
     });
   }
 

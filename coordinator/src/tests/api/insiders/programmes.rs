@@ -3,6 +3,7 @@
 
 mod certificates;
 mod charter;
+mod links;
 mod list;
 mod marks;
 mod people;

@@ -43,6 +43,7 @@ mod second_day;
 mod staff;
 mod status;
 mod stops;
+mod totals;
 mod tour;
 mod unlock;
 mod whole_path;

@@ -3,14 +3,18 @@
 //! lacks a text, if a text's placeholders differ between languages, or if a module uses syntax that the bundler does
 //! not support.
 
-use std::{collections::BTreeMap, env, path::PathBuf};
+use std::{collections::BTreeMap, env, fs, path::PathBuf};
 
 use bundler::{Failed, Later, Plan, embed, hash, languages, listed, scripts, style, written};
-use serde_json::json;
+use serde_json::{Value, json};
 
 /// The module with which `parikshactl paper preview` shows questions. It is bundled standalone, because a preview does
 /// not start the exam page.
 const PREVIEW: &str = "js/question/preview.js";
+
+/// The files with what a test replaces in the texts. See `js/wording.js`.
+const CLASS_WORDS: &str = "class_words.json";
+const TEST_WORDS: &str = "test_words.json";
 
 const PLAN: Plan = Plan {
     start: "js/app.js",
@@ -22,15 +26,24 @@ const PLAN: Plan = Plan {
 };
 
 fn main() -> Result<(), Failed> {
-    for folder in ["js", "css", "locales"] {
-        println!("cargo::rerun-if-changed={folder}");
+    for source in ["js", "css", "locales", CLASS_WORDS, TEST_WORDS] {
+        println!("cargo::rerun-if-changed={source}");
     }
     let root = PathBuf::from(env::var("CARGO_MANIFEST_DIR")?);
     let (mut files, maps) = scripts(&written(&root, "js")?, &PLAN)?;
     files.insert("app.css".to_owned(), style(&listed(&root.join("css"), "css")?)?);
     let languages = languages(&root)?;
+    let class: Value = serde_json::from_slice(&fs::read(root.join(CLASS_WORDS))?)?;
+    let test: Value = serde_json::from_slice(&fs::read(root.join(TEST_WORDS))?)?;
     for (language, words) in &languages {
-        files.insert(format!("locales/{language}.json"), serde_json::to_string(words)?);
+        let own = &test[language];
+        let rewordings = [&class[language], &own["test"], &own["unsupervised"]];
+        if rewordings.iter().any(|layer| layer.is_null()) {
+            return Err(format!("{CLASS_WORDS} or {TEST_WORDS} lacks the language {language}").into());
+        }
+        let mut file = json!(words);
+        file["rewordings"] = json!(rewordings);
+        files.insert(format!("locales/{language}.json"), file.to_string());
     }
     // The service worker is served from the root, not with the versioned files.
     let worker = files.remove("js/sw.js").ok_or("js/sw.js is missing")?;

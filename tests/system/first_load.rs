@@ -121,7 +121,7 @@ impl Page {
     async fn read(address: std::net::SocketAddr) -> anyhow::Result<Self> {
         // With the longest texts.
         let document = get(address, "/", "accept-language: mr\r\n").await?;
-        let links = linked(&String::from_utf8(document.body)?);
+        let mut links = linked(&String::from_utf8(document.body)?);
         let start = links.iter().find(|path| path.ends_with("/js/app.js"));
         let start = start.context("the document starts the page")?;
         let script = text_of(address, start).await?;
@@ -130,6 +130,8 @@ impl Page {
             "{start} imports what the document does not name"
         );
         let home = start.trim_end_matches("js/app.js").to_owned();
+        // The document's first script asks for the texts.
+        links.push(format!("{home}locales/mr.json"));
         Ok(Self { links, home })
     }
 

@@ -18,9 +18,12 @@ use axum::{
     response::{Html, IntoResponse, Redirect, Response},
 };
 use page::File;
-use protocol::hash::Hash;
+use protocol::{hash::Hash, sitting::Sitting};
 
-use self::{font::Font, shell::Shells};
+use self::{
+    font::Font,
+    shell::{Shells, Wording},
+};
 use super::{Settings, backend::Backend, cors::origin_of, problem::Problem};
 use crate::feed::Catalogue;
 
@@ -35,6 +38,7 @@ const ASK_AGAIN: &str = "no-cache";
 pub struct Page {
     version: String,
     shells: Shells,
+    shells_for_tests: Shells,
     worker: Bytes,
     font: Option<Font>,
 }
@@ -57,7 +61,8 @@ impl Page {
             source.replace("%VERSION%", &version)
         });
         Self {
-            shells: Shells::of(&version, settings),
+            shells: Shells::of(&version, settings, Wording::Board),
+            shells_for_tests: Shells::of(&version, settings, Wording::Tests),
             worker: worker.into(),
             font: Font::read(&settings.devanagari_font),
             version,
@@ -139,10 +144,7 @@ pub async fn serve(
 ) -> Response {
     let path = uri.path().trim_start_matches('/');
     let found = match path {
-        "" => Some(
-            page.shells
-                .response(&headers, || policy(&backend.feed().catalogue())),
-        ),
+        "" => Some(page.document(&headers, &backend.feed().catalogue())),
         "reached" => Some(reached()),
         "sw.js" => Some(page.worker(&headers)),
         "fonts/devanagari" => page.font.as_ref().map(|font| font.response(&headers)),
@@ -178,6 +180,19 @@ fn reached() -> Response {
 }
 
 impl Page {
+    /// Builds the document. Its sign-in form speaks of slips if every sitting at this node is a test's.
+    fn document(&self, headers: &HeaderMap, catalogue: &Catalogue) -> Response {
+        let mut exams = catalogue.sittings.values().map(Sitting::exam);
+        let has_only_tests = !catalogue.sittings.is_empty()
+            && exams.all(|exam| exam.is_some_and(|exam| catalogue.test(exam).is_some()));
+        let shells = if has_only_tests {
+            &self.shells_for_tests
+        } else {
+            &self.shells
+        };
+        shells.response(headers, || policy(catalogue))
+    }
+
     fn worker(&self, headers: &HeaderMap) -> Response {
         let content = Content {
             plain: self.worker.clone(),

@@ -1,24 +1,32 @@
-// The page: opens what this device keeps, becomes the tab that writes, shows the sign-in form and then the candidate's visit
+// The page: opens what this device keeps, becomes the tab that writes, signs in by a link or the form, shows the candidate's visit
 // (lobby/visit.js), and has what all screens share: texts, time, the bar at the top.
 import { Appearance } from "./appearance.js";
-import { isEnded, noteSignIn, noteSignOut, watchSignIns } from "./device/last_sign_in.js";
+import { showAside } from "./aside.js";
+import { isEnded, noteSignOut, watchSignIns } from "./device/last_sign_in.js";
 import { showOtherTab } from "./device/other_tab_screen.js";
-import { bring, loadParts } from "./device/page_files.js";
+import { loadParts } from "./device/page_files.js";
 import { isTaken, noteMoment, noteSignedIn } from "./device/signed_in.js";
 import { Storage } from "./device/storage.js";
 import { askBeforeLeaving, becomeWriter, otherIsGone } from "./device/tab.js";
 import { Client } from "./district/client.js";
 import { lobbyPause } from "./district/pace.js";
-import { Problem, unreachable } from "./district/problems.js";
+import { Problem } from "./district/problems.js";
 import { DistrictClock } from "./district/timer.js";
-import { announce, byId, h, painted, setText, show } from "./dom.js";
+import { announce, painted, setText } from "./dom.js";
 import { explained } from "./explain.js";
+import { showFault, showMessage } from "./fault_screen.js";
 import { Header } from "./header.js";
+import { takeLink } from "./lobby/link.js";
+import { askByLink, enterByLink } from "./lobby/link_screen.js";
+import { sessionOf } from "./lobby/session.js";
 import { showSignIn } from "./lobby/sign_in_screen.js";
 import { Stage } from "./stage.js";
+import { HAS_ONLY_TESTS, worded } from "./wording.js";
 
 /**
  * @import {Screen} from "./exam/player.js"
+ * @import {Link} from "./lobby/link.js"
+ * @import {Fresh} from "./lobby/link_screen.js"
  * @import {Preferences} from "./preferences.js"
  * @typedef {typeof import("./parts.js")} Parts
  */
@@ -58,22 +66,28 @@ export class App {
   isWriter = false;
   /** @type {Promise<void>} */
   #entering = Promise.resolve();
-  /**
-   * The language of a form that was shown early.
-   * @type {string | null}
-   */
+  /** The language of a form that was shown early. @type {string | null} */
   #earlyIn = null;
+  /** The link that opened the page. Its language and wording hold while nobody is signed in. @type {Pick<Link, "language"> | null} */
+  #cameBy = null;
 
   async run() {
     const needed = [crypto.subtle, globalThis.DecompressionStream, navigator.locks, AbortSignal.timeout];
     const isAble = needed.every(Boolean);
     // The device's disk is asked while the texts come.
     if (isAble) this.storage = new Storage();
+    const link = takeLink();
+    const asked = link && isAble ? askByLink(this.client, link) : null;
+    this.#cameBy = link && { language: link.language };
+    if (link?.language) this.preferences.language = link.language;
     await this.#appearance.speak();
-    if (!isAble) return this.#message(this.say("tooOld"));
-    const early = isTaken() ? Promise.resolve() : this.#signInEarly();
+    if (!isAble) return showMessage(this.say("tooOld"));
+    const early = isTaken() || link ? Promise.resolve() : this.#signInEarly();
     // Whoever presses "Sign in" already waits for the rest.
-    this.#entering = early.then(() => this.#enter());
+    this.#entering = early.then(() => this.#enter(link, asked));
+    const followNew = (/** @type {Link | null} */ next) => next && this.follow(next);
+    addEventListener("hashchange", () => followNew(takeLink()));
+    followNew(takeLink());
     setInterval(() => this.#tick(), TICK_MS);
     setInterval(() => this.visit?.endIfLeftOpen(), LEFT_OPEN_CHECK_MS);
     for (const news of ["online", "offline"]) addEventListener(news, () => this.attempt?.nudge());
@@ -89,9 +103,28 @@ export class App {
 
   // === The one tab that writes
 
-  async #enter() {
-    [this.isWriter] = await Promise.all([this.#becomeWriter(), this.#readPreferences()]);
-    return this.isWriter ? this.#restart() : this.#otherTab("otherTab");
+  /**
+   * A link takes the exam over from another tab, because each tap on a message opens a new one.
+   * @param {Link | null} link
+   * @param {Promise<unknown> | null} [asked] its sign-in, if that was sent already
+   */
+  async #enter(link, asked) {
+    [this.isWriter] = await Promise.all([this.isWriter || this.#becomeWriter({ steal: link !== null }), this.#readPreferences()]);
+    return this.isWriter ? this.#restart(link, asked) : this.#otherTab("otherTab");
+  }
+
+  /**
+   * Follows a link in a page that is open already.
+   * @param {Link} link
+   */
+  follow(link) {
+    this.#entering = this.#entering.then(async () => {
+      this.to(() => ({}));
+      await this.attempt?.written;
+      this.#endVisit();
+      this.#cameBy = { language: link.language };
+      await this.#enter(link);
+    });
   }
 
   /** @param {{steal?: boolean}} [how] */
@@ -119,14 +152,15 @@ export class App {
     if (this.isWriter) await this.#restart();
   }
 
-  async #restart() {
+  async #restart(/** @type {Link | null} */ link = null, /** @type {Promise<unknown> | null} */ asked = null) {
     const [kept, nodes = []] = await Promise.all(["session", "nodes"].map((name) => this.storage.setting(name)));
     // Where the node of this address is gone, the others that were told last sign in too.
     this.client.setNodes([location.origin, ...nodes]);
     const session = kept && !isEnded(kept) ? kept : null;
     if (kept && !session) this.storage.removeSettings(["session"]);
     noteSignedIn(session !== null);
-    await (session ? this.#receive(session) : this.#signInAtRest());
+    if (link) await enterByLink(this, link, asked ?? askByLink(this.client, link), session);
+    else await (session ? this.receive(session) : this.#signInAtRest());
     // Whoever signs in meanwhile does not wait for that.
     this.#takeParts().then(() => this.#parts.sendLeft(this));
   }
@@ -167,23 +201,29 @@ export class App {
     // The form may have been there before this device said who signed in, and which tab writes.
     await this.#entering;
     if (!this.isWriter || this.visit) return;
-    const told = await this.client.json("POST", "sign-in", { body: { candidate, access_code: code } });
-    const { token, candidate: who, nodes: [own, ...others], sittings } = told;
-    // The node that answered is reached by the address at which it did.
-    const nodes = [{ ...own, url: this.client.base }, ...others];
-    const session = { token, candidate: who, nodes, sittings, confirmed: false, signIn: await noteSignIn(candidate, code) };
+    await this.admit(await this.client.json("POST", "sign-in", { body: { candidate, access_code: code } }), [candidate, code]);
+  }
+
+  /**
+   * Begins the session that a node has granted.
+   * @param {any} told the sign-in's reply
+   * @param {Link["secret"]} secret
+   * @param {{link?: Link, paper?: Fresh["paper"]}} [by]
+   */
+  async admit(told, secret, { link, paper } = {}) {
+    const session = await sessionOf(told, this.client.base, secret, link);
     await this.storage.setSetting("session", session);
     // The number of the admit card that was scanned is not for who comes next.
     history.replaceState(null, "", location.pathname);
     noteSignedIn(true);
-    await this.#receive(session, told.look_again_ms);
+    await this.receive(session, { lookAgainMs: told.look_again_ms, code: session.link?.isForOneTest ? undefined : secret[1], paper });
   }
 
   /**
    * @param {import("./lobby/rules.js").Session} session
-   * @param {number} [lookAgainMs] when the node that just told the sittings wants to be asked again
+   * @param {Fresh} [fresh] if the session has begun just now
    */
-  async #receive(session, lookAgainMs) {
+  async receive(session, fresh) {
     await this.#takeParts();
     if (!this.isWriter) return;
     this.client.setNodes([...session.nodes.map((node) => node.url), location.origin]);
@@ -191,9 +231,9 @@ export class App {
     this.#endVisit();
     const visit = new this.#parts.Visit(this, session);
     this.visit = visit;
-    if (lookAgainMs) visit.lobby.at = performance.now() + lobbyPause(lookAgainMs);
+    if (fresh?.lookAgainMs) visit.lobby.at = performance.now() + lobbyPause(fresh.lookAgainMs);
     await this.#readPreferences();
-    await visit.enter();
+    await visit.enter(fresh);
   }
 
   /** Brings what the sign-in form does without. */
@@ -240,13 +280,11 @@ export class App {
   // === What is shown with and without a candidate
 
   openCheck() {
-    const load = () => import("./device/check_screen.js");
-    return this.#toLater("js/device/check_screen.js", load, ({ showCheck }) => showCheck(this));
+    return showAside(this, this.#stage, "js/device/check_screen.js", async () => (await import("./device/check_screen.js")).showCheck);
   }
 
   openPractice() {
-    const load = () => import("./practice/practice_screen.js");
-    return this.#toLater("js/practice/practice_screen.js", load, ({ showPractice }) => showPractice(this));
+    return showAside(this, this.#stage, "js/practice/practice_screen.js", async () => (await import("./practice/practice_screen.js")).showPractice);
   }
 
   /** Where one came from: the lobby, or the sign-in form. */
@@ -254,26 +292,6 @@ export class App {
     if (this.visit) this.visit.openSittings();
     else this.#signInScreen();
     this.#announceSignIn();
-  }
-
-  /**
-   * @template Module
-   * @param {string} name
-   * @param {() => Promise<Module>} load
-   * @param {(module: Module) => Screen | undefined} render
-   */
-  async #toLater(name, load, render) {
-    const before = this.#stage.render;
-    const screen = await bring(name).then(load).catch(() => null);
-    // The candidate went on meanwhile.
-    if (this.#stage.render !== before) return undefined;
-    if (!screen) return announce(this.explain(unreachable()));
-    // The browser's "Back" leads to where the candidate came from, and not out of the page.
-    if (history.state !== "aside") {
-      history.replaceState("before-aside", "");
-      history.pushState("aside", "");
-    }
-    return this.to(() => render(screen));
   }
 
   // === What all screens share
@@ -292,7 +310,7 @@ export class App {
   }
 
   get say() {
-    return this.#appearance.say;
+    return worded(this.#appearance.say, this.visit?.wording ?? (this.#cameBy || HAS_ONLY_TESTS ? "unsupervised" : "board"));
   }
 
   /**
@@ -325,7 +343,8 @@ export class App {
 
   async #readPreferences() {
     const { id, needs } = this.visit?.session.candidate ?? {};
-    await this.#appearance.read(this.storage, id, needs, this.visit?.readableMedium);
+    const language = (this.visit ? this.visit.session.link : this.#cameBy)?.language;
+    await this.#appearance.read(this.storage, id, needs, language ?? this.visit?.readableMedium);
     this.#shellWords();
   }
 
@@ -362,21 +381,9 @@ export class App {
    */
   explain = (problem) => explained(this.say, problem, { isInExam: this.attempt !== null });
 
-  /** @param {string} text */
-  #message(text) {
-    show(h("h1", {}, "Pariksha"), h("p", { class: "error", role: "alert" }, text));
-  }
-
-  /**
-   * An error that nobody foresaw: said, never swallowed.
-   * @param {any} error
-   */
+  /** @param {any} error */
   fault(error) {
-    console.error(error);
-    this.#message(this.say("fault"));
-    const reload = h("button", { type: "button", class: "main", click: () => location.reload() }, this.say("reload"));
-    const detail = h("p", { class: "hint" }, this.say("faultDetail", { detail: error?.message ?? String(error) }));
-    byId("main").append(reload, detail);
+    showFault(this.say, error);
   }
 }
 

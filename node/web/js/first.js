@@ -1,5 +1,7 @@
 // The one script that runs before a browser shows anything. It is no module, and is written in ES5, so that any browser can read it.
 //
+// A link's secret leaves the address before anything else happens. What the link needs is requested at once (lobby/link.js reads it).
+//
 // A browser that cannot run the page is told so, in words that the document brings, and nothing else is started or loaded.
 //
 // Whether the sign-in form that the document comes with is shown: where somebody is signed in (device/signed_in.js notes it), what they had
@@ -10,6 +12,10 @@
 // lost as well.
 (function () {
   var root = document.documentElement;
+  if (/[#&][dnt]=/.test(location.hash)) {
+    /** @type {any} */ (window).parikshaLink = location.hash;
+    history.replaceState(null, "", location.pathname);
+  }
   // The last that browsers learned of all that the page needs: tests/page/support.test.mjs holds the page to that.
   var isAble = typeof DecompressionStream === "function" && typeof AbortSignal === "function" && "timeout" in AbortSignal;
   if (isAble) return;
@@ -45,10 +51,26 @@
     root.classList.add("taken");
   }
 
-  var style = /** @type {HTMLLinkElement} */ (document.querySelector("link[rel=stylesheet]"));
   // Without what makes the second address another.
   var home = /** @type {RegExpExecArray} */ (/^.*\/v\/\w+/.exec(/** @type {HTMLScriptElement} */ (document.currentScript).src))[0];
   var pauseMs = PAUSE_MIN_MS;
+
+  /**
+   * @param {"link" | "script"} tag
+   * @param {object} properties
+   */
+  function add(tag, properties) {
+    return document.head.appendChild(Object.assign(document.createElement(tag), properties));
+  }
+
+  // Only the fragment knows the link's language, so the document cannot name the texts.
+  var link = /** @type {any} */ (window).parikshaLink || "";
+  var language = (/[#&]l=([a-z]{2})\b/.exec(link) || [])[1] || root.lang;
+  add("link", { rel: "preload", as: "fetch", crossOrigin: "anonymous", href: home + "/locales/" + language + ".json" });
+  if (link) {
+    root.classList.add("taken");
+    add("script", { type: "module", integrity: root.dataset.parts || "", src: home + "/js/parts.js" });
+  }
 
   /** @param {EventTarget} loading */
   function ended(loading) {
@@ -65,6 +87,7 @@
   }
 
   function look() {
+    var style = /** @type {HTMLLinkElement} */ (document.querySelector("link[rel=stylesheet]"));
     // app.js notes it.
     var isUp = root.dataset.page !== undefined;
     if (isUp && style.sheet) return;
@@ -77,9 +100,9 @@
 
   /** @param {string} address */
   function start(address) {
-    var named = /** @type {HTMLScriptElement} */ (document.querySelector("script[type=module]"));
-    var script = Object.assign(document.createElement("script"), { type: "module", integrity: named.integrity, src: address });
-    return ended(document.head.appendChild(script)).then(function () {
+    var named = /** @type {HTMLScriptElement} */ (document.querySelector("script[src$='app.js']"));
+    var script = add("script", { type: "module", integrity: named.integrity, src: address });
+    return ended(script).then(function () {
       script.remove();
     });
   }

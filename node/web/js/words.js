@@ -13,6 +13,11 @@ export const CLASS_WORDS = globalThis.document?.documentElement?.dataset?.classW
 
 /** @type {Map<string, Say>} */
 const loaded = new Map();
+/**
+ * The texts of each language that is loaded, with what a test replaces in them (wording.js).
+ * @type {Map<Say, {words: Record<string, string>, rewordings: Parameters<typeof reworded>[1][]}>}
+ */
+export const textsOf = new Map();
 
 /**
  * The function that gives texts in a language, fetched where it was not yet. Throws a Problem where that does not work.
@@ -23,10 +28,12 @@ export async function speakerOf(language) {
   if (known) return known;
   const { href } = new URL(`../locales/${language}.json`, import.meta.url);
   // What was damaged on the way is kept there, and asked for at an address that no cache has seen.
-  const words = (await wordsAt(href)) ?? (await wordsAt(`${href}?${Date.now()}`));
-  if (!words) throw unreachable();
+  const file = (await wordsAt(href)) ?? (await wordsAt(`${href}?${Date.now()}`));
+  if (!file) throw unreachable();
+  const { rewordings = [], ...words } = file;
   const say = speaker(CLASS_WORDS ? reworded(words, JSON.parse(CLASS_WORDS)[language]) : words);
   loaded.set(language, say);
+  textsOf.set(say, { words, rewordings });
   return say;
 }
 

@@ -20,6 +20,9 @@ include!(concat!(env!("OUT_DIR"), "/files.rs"));
 /// The bundle that the HTML document loads as its entry point.
 pub const START: &str = "js/app.js";
 
+/// The bundle with everything that a candidate needs from the sign-in on.
+pub const PARTS: &str = "js/parts.js";
+
 /// The classic (non-module) script that runs before the document is shown.
 pub const FIRST: &str = "js/first.js";
 

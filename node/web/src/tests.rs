@@ -6,7 +6,6 @@ use serde_json::Value;
 
 use super::*;
 
-const PARTS: &str = "js/parts.js";
 const PREVIEW: &str = "js/question/preview.js";
 
 fn text(name: &str) -> &'static str {

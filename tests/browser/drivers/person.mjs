@@ -13,7 +13,7 @@ import { witness } from "./witness.mjs";
 /** Screens with what tells them, the most telling first. */
 const SCREENS = [
   ["receipt", "[data-reference]"], ["sealed", "[data-sealed]"], ["item", "article[data-view=item]"], ["review", "[data-view=review]"],
-  ["instructions", "[data-do=begin]"], ["confirm", "[data-do=confirm]"], ["lobby", "button[data-sitting]"], ["sign-in", "#candidate"],
+  ["start", "[data-view=test]"], ["instructions", "[data-do=begin]"], ["confirm", "[data-do=confirm]"], ["lobby", "button[data-sitting]"], ["sign-in", "#candidate"],
 ];
 const LOOK_MS = 50;
 /** A press that came to nothing (the page was drawn anew, the node was away) is done again by a person after a while. */
@@ -150,6 +150,8 @@ export class Person {
         return this.press((await this.isMeant()) ? "[data-do=confirm]" : "[data-do=not-me]");
       case "lobby":
         return this.press("button[data-sitting]");
+      case "start":
+        return this.press("[data-do=begin]");
       case "instructions":
         return this.begins();
       case "item":

@@ -28,7 +28,8 @@ function read(root) {
   files.set("app.css", texts("css", ".css").map(([, text]) => text).join("\n"));
   for (const language of readdirSync(join(root, "locales"))) {
     const words = texts(`locales/${language}`, ".json").map(([, text]) => JSON.parse(text));
-    files.set(`locales/${language}.json`, JSON.stringify(Object.assign({}, ...words)));
+    const [forClass, { test, unsupervised }] = ["class", "test"].map((name) => JSON.parse(readFileSync(join(root, `${name}_words.json`)))[language]);
+    files.set(`locales/${language}.json`, JSON.stringify(Object.assign({}, ...words, { rewordings: [forClass, test, unsupervised] })));
   }
   return files;
 }
@@ -46,7 +47,7 @@ const hashOf = (text) => createHash("sha256").update(text).digest("hex").slice(0
 function answerOf(root, path, built) {
   const files = filesOf(root);
   // The document is the node's, and names what its own files must be.
-  if (path === "/") return { body: built.replace(/ integrity="[^"]*"/gu, ""), contentType: "text/html" };
+  if (path === "/") return { body: built.replace(/ (?:integrity|data-parts)="[^"]*"/gu, ""), contentType: "text/html" };
   if (path === "/sw.js") {
     const [version] = /(?<=VERSION = ")[0-9a-f]+/u.exec(built);
     return { body: files.get("sw.js").replace("%VERSION%", version), contentType: TYPES.js };

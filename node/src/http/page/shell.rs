@@ -11,6 +11,7 @@ use base64::{Engine, engine::general_purpose::STANDARD};
 use flate2::{Compression, write::GzEncoder};
 use protocol::{hash::Hash, language::is_right_to_left};
 use serde::Deserialize;
+use serde_json::{Map, Value};
 
 use super::{ASK_AGAIN, Content, Settings, is_unchanged, not_modified, tag_of};
 
@@ -26,6 +27,8 @@ struct Document<'a> {
     style: &'a Linked,
     first: &'a str,
     start: &'a Linked,
+    /// The exam's script, which `js/first.js` loads at once after a link.
+    parts: &'a Linked,
     words: &'a ShellTexts,
     /// The texts of every language, the document's own first. All are included because a browser that is too old for
     /// the page has no language switch, and school browsers ask for English.
@@ -33,6 +36,7 @@ struct Document<'a> {
     browsers: &'a str,
     institution: &'a str,
     class_words: Option<&'a str>,
+    has_only_tests: bool,
 }
 
 /// A file that the document links, with its subresource integrity hash. The browser refuses a copy that was corrupted
@@ -63,15 +67,25 @@ struct Shell {
     tag: HeaderValue,
 }
 
+/// Whose words a document speaks.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Wording {
+    Board,
+    /// For a node that has only tests, whose candidates have no admit card.
+    Tests,
+}
+
 /// The pre-rendered document in each language.
 pub(super) struct Shells(Vec<Shell>);
 
 impl Shells {
     /// Renders the documents that link the files of `version`.
-    pub(super) fn of(version: &str, settings: &Settings) -> Self {
+    pub(super) fn of(version: &str, settings: &Settings, wording: Wording) -> Self {
         let style = linked(page::STYLE);
         let start = linked(page::START);
-        let languages: Vec<_> = page::LANGUAGES.iter().copied().filter_map(with_words).collect();
+        let parts = linked(page::PARTS);
+        let codes = page::LANGUAGES.iter().copied();
+        let languages: Vec<_> = codes.filter_map(|code| with_words(code, wording)).collect();
         let shells = languages.iter().map(|(language, words)| {
             let mut all_words: Vec<_> = languages.iter().collect();
             all_words.sort_by_key(|(other, _)| other != language);
@@ -82,11 +96,13 @@ impl Shells {
                 style: &style,
                 first: page::FIRST,
                 start: &start,
+                parts: &parts,
                 words,
                 all_words,
                 browsers: page::BROWSERS,
                 institution: &settings.institution,
                 class_words: settings.class_words(),
+                has_only_tests: wording == Wording::Tests,
             };
             let html = document
                 .render()
@@ -144,8 +160,14 @@ impl Shells {
     }
 }
 
-fn with_words(language: &'static str) -> Option<(&'static str, ShellTexts)> {
-    let words = serde_json::from_slice(page::words(language)?.plain)
+fn with_words(language: &'static str, wording: Wording) -> Option<(&'static str, ShellTexts)> {
+    let mut words: Map<String, Value> = serde_json::from_slice(page::words(language)?.plain).ok()?;
+    if wording == Wording::Tests {
+        // These are the texts of `test_words.json` that replace others as a whole.
+        let own = words.get("rewordings")?[1]["texts"].as_object()?.clone();
+        words.extend(own);
+    }
+    let words = serde_json::from_value(Value::Object(words))
         .expect("the build of the page checks that each language has every text");
     Some((language, words))
 }

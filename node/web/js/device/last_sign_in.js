@@ -31,15 +31,22 @@ function writeNote(person) {
 }
 
 /**
+ * The `person` of a sign-in's note.
+ * @param {number} number
+ * @param {string} code
+ */
+export async function personOf(number, code) {
+  const hash = await crypto.subtle.digest("SHA-256", new TextEncoder().encode(`${number} ${code}`));
+  return toHex(new Uint8Array(hash, 0, 4));
+}
+
+/**
  * Ends the sessions of everybody else. The new session must keep the note that this returns.
  * @param {number} number
  * @param {string} code
  * @returns {Promise<SignInNote>}
  */
-export async function noteSignIn(number, code) {
-  const hash = await crypto.subtle.digest("SHA-256", new TextEncoder().encode(`${number} ${code}`));
-  return writeNote(toHex(new Uint8Array(hash, 0, 4)));
-}
+export const noteSignIn = async (number, code) => writeNote(await personOf(number, code));
 
 /** Ends every session. */
 export const noteSignOut = () => void writeNote(null);

@@ -5,8 +5,8 @@
 // after the start is fetched here first, as often as it takes, and compared with its hash: a filter may have put a page of its own in its
 // place, or cut it, and a browser would keep that for good.
 //
-// Known gap: a browser that does not trust the node's certificate loads the page's files twice, and again after each
-// reload.
+// Known gap: a browser that does not trust the node's certificate caches nothing, so it loads these files twice, and again after each
+// reload. After a link, first.js therefore loads the exam's script once, and has the browser check it.
 import { unreachable } from "../district/problems.js";
 import { toHex } from "../hex.js";
 import { jittered, wait } from "../waiting.js";
@@ -77,6 +77,12 @@ function soon(coming) {
 
 /** Resolves with what the page needs from the sign-in on. */
 export async function loadParts() {
+  const isComing = document.querySelector(`script[src="${new URL(PARTS, HOME)}"]`) !== null;
+  const checked = isComing && (await import("../parts.js").catch(() => null));
+  if (checked) {
+    here.set(PARTS, Promise.resolve());
+    return checked;
+  }
   // The list, by which the other is judged, comes at the same time.
   await Promise.all([files(), once(PARTS)]);
   return import("../parts.js").catch(loadAnew);
@@ -107,7 +113,10 @@ function files() {
 async function fetchAll(names) {
   const waiting = [...names];
   const takeTurns = async () => {
-    for (let name = waiting.shift(); name !== undefined; name = waiting.shift()) await once(name);
+    for (let name = waiting.shift(); name !== undefined; name = waiting.shift()) {
+      await once(name);
+      missing.delete(name);
+    }
   };
   await Promise.all(Array.from({ length: AT_ONCE }, takeTurns));
 }

@@ -17,7 +17,7 @@ const SOON_MS = 1_000;
  * Starts or goes on with a sitting. One that was handed in comes without a paper: its receipt needs none. `coming` gives the paper
  * where it is not here yet.
  * @param {Visit} visit
- * @param {Pick<Sitting, "id" | "title" | "exam_title" | "sealed">} sitting
+ * @param {Pick<Sitting, "id" | "title" | "exam_title" | "sealed" | "test">} sitting
  * @param {{isMove?: boolean}} how
  * @returns {Promise<Started>}
  */
@@ -31,7 +31,7 @@ export async function openAttempt(visit, sitting, how) {
   Object.assign(attempt.record, { title, sealed, name: candidate.name, roll: candidate.roll });
   await attempt.keep();
   // A page that is loaded anew goes on here.
-  await storage.setSetting("active", { candidate: candidate.id, sitting: { id: sitting.id, title, sealed } });
+  await storage.setSetting("active", { candidate: candidate.id, sitting: { id: sitting.id, title, sealed, test: sitting.test } });
   if (attempt.isSubmitted) return { attempt };
   const coming = waitForPaper(visit, attempt);
   // Where the candidate has gone meanwhile nobody hears what became of it.

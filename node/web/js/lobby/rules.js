@@ -21,7 +21,9 @@ const NEAR_MS = 120_000;
  * @property {Sealed | null} [sealed]
  * @property {Board} [board]
  * @property {number} [reserve_of] The sitting whose place it takes, with another paper.
+ * @property {Test} [test] Absent in the board's exam.
  */
+/** @typedef {{unsupervised: boolean, questions: number | null, penalty?: string, paused_until?: number}} Test */
 /**
  * @typedef {{id: number, item: number | null, text: string, translations: Record<string, string>}} Notice
  * @typedef {{cancelled: boolean, moved: boolean, late_ms: number, more_ms: number, reason: string, notices: Notice[]}} Board
@@ -48,6 +50,8 @@ const NEAR_MS = 120_000;
  * @property {Sitting[]} sittings
  * @property {boolean} confirmed Whether the candidate said that it is them.
  * @property {import("../device/last_sign_in.js").SignInNote} [signIn] Absent if a page of 0.8.0 or earlier stored the session.
+ * @property {{language?: string, isForOneTest: boolean}} [link] Present if a link signed her in.
+ * @property {string} [marksUrl] The portal's address.
  */
 
 /**
@@ -61,6 +65,27 @@ export const titleOf = (sitting) => (sitting.exam_title ? `${sitting.exam_title}
  * @param {Pick<Sitting, "state">} sitting
  */
 export const needsPaper = ({ state }) => state === "waiting" || state === "open" || state === "started";
+
+/**
+ * The test that the start screen shows first: the one that runs, is open or opens next, and else the last one.
+ * @param {Sitting[]} sittings the earliest first
+ * @returns {Sitting | undefined}
+ */
+export function mostUrgent(sittings) {
+  const first = (/** @type {string} */ wanted) => sittings.find(({ state, test }) => state === wanted && !test?.paused_until);
+  return first("started") ?? first("open") ?? first("waiting") ?? sittings.find(needsPaper) ?? sittings.at(-1);
+}
+
+/**
+ * The wording of a screen about these sittings; undefined if there are none.
+ * @param {Pick<Sitting, "test">[]} sittings
+ * @returns {import("../wording.js").Wording | undefined}
+ */
+export function wordingOf(sittings) {
+  if (sittings.length === 0) return undefined;
+  if (!sittings.every(({ test }) => test)) return "board";
+  return sittings.some(({ test }) => test?.unsupervised) ? "unsupervised" : "test";
+}
 
 /**
  * The milliseconds that a device lets pass before it fetches the papers, so that a hall does not ask at once.

@@ -66,16 +66,15 @@ function wayToExam(say, body, number) {
 /**
  * Signs in, over a moment in which the node has too much to do, and at another where it does not answer. Gives up once all have been
  * asked.
- * @param {App} app
- * @param {number} number
- * @param {string} code
+ * @template Reply
+ * @param {App["client"]} client
+ * @param {() => Promise<Reply>} signIn
  * @param {() => void} waits called when it does not answer
  */
-async function signIn(app, number, code, waits) {
-  const { client } = app;
+export async function withRetry(client, signIn, waits) {
   for (let tries = 1, moves = 0; ; tries += 1) {
     try {
-      return await app.signIn(number, code);
+      return await signIn();
     } catch (problem) {
       if (!(problem instanceof Problem)) throw problem;
       const hasMoved = client.moveOn(problem);
@@ -148,7 +147,7 @@ export function showSignIn(app, notice = "") {
     tell("", undefined);
     send.setAttribute("aria-disabled", "true");
     try {
-      await signIn(app, number, plainCode(code.value), () => tell(say("askedAgain"), undefined));
+      await withRetry(app.client, () => app.signIn(number, plainCode(code.value)), () => tell(say("askedAgain"), undefined));
     } catch (problem) {
       if (!(problem instanceof Problem)) return app.fault(problem);
       // What the network did is no fault of what was typed.

@@ -74,8 +74,8 @@ class SittingsScreen {
       h("h2", {}, say("yourSittings")), notice, list, this.needs,
       h("h2", {}, say("beforeExam")),
       h("div", { class: "row" },
-        button("check", say("checkTitle"), () => visit.openCheck()),
-        button("practice", say("practiceTitle"), () => visit.openPractice()),
+        button("check", say("checkTitle"), () => visit.page.openCheck()),
+        button("practice", say("practiceTitle"), () => visit.page.openPractice()),
         CLASS_WORDS && button("marks", say("seeMarks"), () => this.signOut(() => location.assign("/marks/"))),
         button("sign-out", say("signOut"), () => this.signOut())),
     );

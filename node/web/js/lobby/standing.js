@@ -43,12 +43,13 @@ export const afterLeaving = (sitting, { submitted, deadline }) => ({ ...sitting,
  * @param {number} now
  * @returns {Standing}
  */
-function beforeStart({ opens, closes, duration_ms: durationMs, extra_ms: extraMs = 0, released, sealed }, now) {
+function beforeStart({ opens, closes, duration_ms: durationMs, extra_ms: extraMs = 0, released, sealed, test }, now) {
   if (now >= closes) return { mood: "over", line: "lineOver" };
+  if (test?.paused_until && now < test.paused_until) return { mood: "wait", line: "testPaused", at: test.paused_until };
   const windowMs = closes - Math.max(now, opens);
   const givenMs = Math.min(durationMs, windowMs) + extraMs;
   const count = minutesOf(givenMs);
-  if (now < opens) return { mood: "wait", line: "lineOpens", at: opens, count };
+  if (now < opens) return { mood: "wait", line: test ? "testOpens" : "lineOpens", at: opens, count };
   if (!released) return { mood: "wait", line: "lineUnreleased", count };
   if (!sealed) return { mood: "wait", line: "lineNoPaper", count };
   const at = Math.min(now + durationMs, closes) + extraMs;

@@ -33,7 +33,7 @@ export class StandingLine {
     const now = clock.measuredAt(performance.now());
     const standing = standingOf(sitting, { now, isTimeUnsure });
     const { mood, line, at = 0, count } = standing;
-    const isToday = line !== "lineOpens" || isSameDay(at, now ?? at);
+    const isToday = !["lineOpens", "testOpens", "testPaused"].includes(line) || isSameDay(at, now ?? at);
     const isReady = agreed.get(sitting.id)?.isStarting;
     const extra = Math.floor((sitting.extra_ms ?? 0) / 60_000);
     const drawn = [line, Math.floor(at / 60_000), count, isToday, isReady, extra, JSON.stringify(sitting.board)].join();
@@ -42,7 +42,7 @@ export class StandingLine {
     const words = isToday ? say(line, { count, time: hourOf(at) }) : say("lineOpensOn", { time: dayAndHour(at, language) });
     setText(this.#line, mood === "wait" && isReady ? `${words} ${say("startsByItself")}` : words);
     setText(this.#detail, [
-      mood === "wait" && !isReady && say("startsWhenReady"),
+      mood === "wait" && !isReady && !sitting.test && say("startsWhenReady"),
       line === "lineOpens" && count && say("willHave", { count }),
       count && extra && at && say("withExtra", { count: extra }),
       ...boardWords(say, sitting),

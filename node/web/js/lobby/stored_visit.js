@@ -1,6 +1,7 @@
 // What a browser has stored of an earlier visit opens without a node, so that an exam survives a cut line. But an examiner writes a
 // test's questions and titles, and on the board's day a candidate must not read them. These rules end that, and delete no answer.
 import { attemptKey } from "../attempt/attempt.js";
+import { needsPaper } from "./rules.js";
 
 /** @typedef {Pick<import("./visit.js").Visit, "storage" | "session">} Stored */
 /** @typedef {{wall: number, monotonic: number}} Clocks The readings of the device's two clocks. */
@@ -36,11 +37,13 @@ export async function isLeftOpen(visit, now) {
 }
 
 /**
- * After a sign-in, the exam that was open last opens by itself only if the node has listed it.
+ * After a sign-in, the exam that was open last opens by itself only if the node has listed it. A test that is over does not: its
+ * receipt would hide her next one.
  * @param {Stored} visit
  */
 export async function leaveUnlisted({ storage, session }) {
   const active = await storage.setting("active");
-  if (active?.candidate !== session.candidate.id || session.sittings.some(({ id }) => id === active.sitting.id)) return;
+  if (active?.candidate !== session.candidate.id) return;
+  if (session.sittings.some((each) => each.id === active.sitting.id && (!each.test || needsPaper(each)))) return;
   await storage.removeSettings(["active"]);
 }

@@ -2,6 +2,7 @@
 // still to be sent. All that is known of a candidate is in here and ends with it, so that nothing reaches whoever sits here next.
 // The lobby's screens are given it.
 import { attemptKey } from "../attempt/attempt.js";
+import { blake3 } from "../attempt/blake3.js";
 import { fetchSealed } from "../attempt/paper_source.js";
 import { Unsent } from "../attempt/unsent.js";
 import { isStillHere, noteHere } from "../device/confirmed_here.js";
@@ -17,19 +18,26 @@ import { badgeOf } from "./badge.js";
 import { Call } from "./call.js";
 import { showInstructions } from "./instructions_screen.js";
 import { showConfirm } from "./is_this_you_screen.js";
+import { keepCode, marksLink } from "./marks.js";
 import { forgetOldPapers } from "./old_papers.js";
 import { openAttempt } from "./open_attempt.js";
+import { mostUrgent, wordingOf } from "./rules.js";
 import { signOut } from "./sign_out.js";
 import { showSittings } from "./sittings_screen.js";
 import { afterLeaving } from "./standing.js";
 import { isLeftOpen, isLongOver, leaveUnlisted, readClocks } from "./stored_visit.js";
+import { showTest } from "./test_screen.js";
 
-/** @import {Sealed, Session, Sitting} from "./rules.js" */
+/**
+ * @import {Fresh} from "./link_screen.js"
+ * @import {Sealed, Session, Sitting} from "./rules.js"
+ * @typedef {Pick<Sitting, "id" | "title" | "exam_title" | "sealed" | "test">} Startable
+ */
 
 export class Visit {
   /** Whether the candidate has gone, or another tab goes on. What comes later than that is for nobody. */
   isOver = false;
-  /** Whether the candidate said that it is them; until then nothing of an exam is shown. */
+  /** Whether the candidate said that it is them, or has just signed in to a test; until then nothing of an exam is shown. */
   isConfirmed = false;
   /** Sealed papers that are on this device, by their hashes. @type {Set<string>} */
   papersHere = new Set();
@@ -55,6 +63,11 @@ export class Visit {
    * @type {Room | null}
    */
   room = null;
+  /**
+   * The test whose start screen or room is shown; null in the board's lobby and exam.
+   * @type {Startable | null}
+   */
+  shown = null;
   /** Attempts that were left and still send. */
   unsent = new Unsent();
   call = new Call(this);
@@ -66,6 +79,8 @@ export class Visit {
   #badge = null;
   /** @type {Promise<Uint8Array<ArrayBuffer>> | null} */
   #photo = null;
+  /** @type {Fresh["paper"]} */
+  #paperAhead;
 
   /**
    * @param {import("../app.js").App} page
@@ -94,9 +109,29 @@ export class Visit {
     return medium && !lacksFont(medium) ? medium : undefined;
   }
 
-  /** Whose page it is, for the top of every screen; null until they said so. */
+  /** What makes the shown sitting a test. */
+  get test() {
+    return this.shown?.test ?? null;
+  }
+
+  /** Whether she has only tests, and so needs no lobby. */
+  get hasOnlyTests() {
+    const { sittings, link } = this.session;
+    return sittings.length > 0 ? sittings.every(({ test }) => test) : link !== undefined;
+  }
+
+  /** Whether only the paper is fetched before the first question. A link is mostly opened on a phone, over a slow line. */
+  get isLight() {
+    return this.session.link !== undefined && this.test !== null;
+  }
+
+  get wording() {
+    return wordingOf(this.shown ? [this.shown] : this.session.sittings);
+  }
+
+  /** Whose page it is, for the top of every screen; null until they said so. A test's start screen names her itself. */
   get badge() {
-    if (!this.isConfirmed) return null;
+    if (!this.isConfirmed || (!this.room && (this.test || this.hasOnlyTests))) return null;
     this.#badge ??= badgeOf(this);
     return this.#badge;
   }
@@ -112,8 +147,17 @@ export class Visit {
     this.page.candidateChanged().catch(this.fault);
   }
 
-  /** Goes on where the candidate was, if nobody else can sit here by now. */
-  async enter() {
+  /**
+   * Goes on where the candidate was, if nobody else can sit here by now.
+   * @param {Fresh} [fresh] if she has signed in just now
+   */
+  async enter(fresh) {
+    this.#paperAhead = fresh?.paper;
+    if (fresh && this.hasOnlyTests) {
+      keepCode(fresh.code ?? null);
+      await leaveUnlisted(this);
+      return this.confirm();
+    }
     const { candidate, confirmed } = this.session;
     // A reload goes on whatever the device's clock says, because that may be wrong.
     if (confirmed && isStillHere(candidate.id)) return this.#isThem();
@@ -131,6 +175,7 @@ export class Visit {
   async ask() {
     const { room } = this;
     noteHere(null);
+    keepCode(null);
     this.isConfirmed = false;
     // A start that is under way opens nothing any more.
     this.#start += 1;
@@ -174,6 +219,25 @@ export class Visit {
   }
 
   /**
+   * The portal's address; null if none is known, and after a link for one test, which opens no marks.
+   * @param {string} [told] what a receipt names
+   */
+  marksUrl(told) {
+    return this.session.link?.isForOneTest ? null : told ?? this.session.marksUrl ?? null;
+  }
+
+  /**
+   * Opens her marks. She is signed out here first, because a sign-out at the portal's address would not reach this page.
+   * @param {string} url
+   */
+  async openMarks(url) {
+    const link = marksLink(url, this.session.candidate, this.language);
+    this.openSittings();
+    if (await this.signOut()) location.assign(link);
+    else announce(this.say("waitToLeave"));
+  }
+
+  /**
    * Nobody is signed in any more: the token has expired, or somebody else sits here. What is kept stays, so that the candidate can go on
    * here, and what was not sent goes out without them.
    */
@@ -186,6 +250,7 @@ export class Visit {
   /** Nothing is sent from here any more; what is not sent stays on the disk. */
   end() {
     this.isOver = true;
+    keepCode(null);
     this.room?.attempt.stop();
     this.unsent.stop();
     this.call.stop();
@@ -231,7 +296,9 @@ export class Visit {
     this.#start += 1;
     this.storage.removeSettings(["active"]);
     this.#leaveRoom();
-    this.to(() => showSittings(this, problem));
+    this.shown = null;
+    if (this.hasOnlyTests) this.openTest(mostUrgent(this.session.sittings), problem);
+    else this.to(() => showSittings(this, problem));
     // What an earlier page could not send.
     this.unsent.finishKept(this, this.session.sittings).catch(this.fault);
   }
@@ -249,22 +316,24 @@ export class Visit {
     this.storage.setSetting("session", session);
   }
 
+  /**
+   * @param {Sitting | undefined} sitting
+   * @param {unknown} [problem]
+   */
+  openTest(sitting, problem) {
+    this.shown = sitting ?? null;
+    this.to(() => showTest(this, problem));
+  }
+
   /** @param {Sitting} sitting */
   openInstructions(sitting) {
-    this.to(() => showInstructions(this, sitting));
-  }
-
-  openCheck() {
-    return this.page.openCheck();
-  }
-
-  openPractice() {
-    return this.page.openPractice();
+    if (sitting.test) this.openTest(sitting);
+    else this.to(() => showInstructions(this, sitting));
   }
 
   /**
    * Starts or goes on with a sitting, and opens its room.
-   * @param {Pick<Sitting, "id" | "title" | "exam_title" | "sealed">} sitting
+   * @param {Startable} sitting
    * @param {{isMove?: boolean}} how
    */
   async startAttempt(sitting, how) {
@@ -276,6 +345,7 @@ export class Visit {
     this.#leaveRoom();
     this.moving = null;
     this.lobby = { tag: null, at: 0 };
+    this.shown = sitting.test ? sitting : null;
     this.room = new Room(this, opened);
     return this.room.enter();
   }
@@ -285,7 +355,8 @@ export class Visit {
    * @returns {Promise<Uint8Array<ArrayBuffer>>}
    */
   async fetchSealed(sealed) {
-    const bytes = await fetchSealed(this.client, this.session.token, sealed);
+    const ahead = this.#paperAhead?.hash === sealed.hash ? await this.#paperAhead.bytes : null;
+    const bytes = ahead && (await blake3(ahead)) === sealed.hash ? ahead : await fetchSealed(this.client, this.session.token, sealed);
     await this.storage.keepSealed(sealed.hash, bytes);
     this.papersHere.add(sealed.hash);
     return bytes;

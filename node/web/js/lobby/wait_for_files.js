@@ -1,5 +1,5 @@
 // No exam begins before this device has what it cannot do without: the sealed paper, which the lobby's watch brings, and what shows the
-// questions. Its time begins with the start.
+// questions. Its time begins with the start. After a link only the paper is awaited, because most tests need nothing more.
 import { bring, loadAnew, missingCount } from "../device/page_files.js";
 import { Problem } from "../district/problems.js";
 import { wait } from "../waiting.js";
@@ -9,7 +9,9 @@ import { wait } from "../waiting.js";
  * @typedef {import("./rules.js").Sitting} Sitting
  */
 
-const LOOK_MS = 250;
+const LOOK_MS = 50;
+/** A paper that comes within this time is not worth a word. */
+const QUIET_MS = 500;
 
 /** Whether the time of a sitting begins only with the start. */
 const isNew = (/** @type {Sitting} */ { state }) => state === "waiting" || state === "open";
@@ -31,13 +33,15 @@ async function canShow() {
  * @param {() => Sitting} sitting as the node told of it last
  * @param {{isGone: () => boolean, tell: (text: string) => void}} screen
  */
-export async function waitForFiles({ papersHere, say }, sitting, screen) {
+export async function waitForFiles({ papersHere, say, isLight }, sitting, screen) {
   const isWaiting = () => !screen.isGone() && isNew(sitting());
   // Where the node has no paper yet, it says so.
   const lacksPaper = (/** @type {Sitting} */ { sealed }) => sealed && !papersHere.has(sealed.hash);
+  const quietUntil = performance.now() + (isLight ? QUIET_MS : 0);
   while (isWaiting() && lacksPaper(sitting())) {
-    screen.tell(say("paperComing"));
+    if (performance.now() >= quietUntil) screen.tell(say("paperComing"));
     await wait(LOOK_MS);
   }
+  if (isLight) return;
   while (isWaiting() && !(await canShow())) screen.tell(say("pageComing", { count: missingCount() }));
 }

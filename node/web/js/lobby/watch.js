@@ -119,7 +119,7 @@ export class LobbyWatch {
   }
 
   #bringPage() {
-    if (this.hasPage) return;
+    if (this.hasPage || this.visit.isLight) return;
     const done = (/** @type {boolean} */ isHeld) => {
       this.hasPage = isHeld;
       if (this.#isOver) return;

@@ -125,7 +125,7 @@ fn portal(plan: &Plan) -> anyhow::Result<String> {
         let codes = plan.training_codes();
         writeln!(
             text,
-            "\nThe sign-ins in {} show a training's marks and certificates.",
+            "\nThe sign-ins and links in {} show a training's marks and certificates.",
             codes.display()
         )?;
     }

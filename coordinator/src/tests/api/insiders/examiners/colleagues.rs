@@ -30,6 +30,12 @@ async fn again(board: &Board, who: &'static str, earlier: &Held, days: i64) -> H
 async fn codes(board: &Board, who: &str, test: &Held) -> Vec<Value> {
     let slips = board.get(who, &test.path("slips")).await.unwrap();
     let all = slips.as_array().unwrap().iter();
+    // Either kind of link signs somebody in, so only those who read the code get one.
+    for slip in all.clone().filter(|slip| slip["access_code"].is_null()) {
+        assert!(slip["link"].is_null() && slip["server_link"].is_null(), "{slip}");
+        let link = format!("sign-in-link?exam={}&person_number={}", test.name, slip["number"]);
+        assert!(board.get(who, &link).await.is_err(), "{link}");
+    }
     all.map(|slip| slip["access_code"].clone()).collect()
 }
 

@@ -68,9 +68,15 @@ pub(super) async fn hold(plan: &Plan) -> Result<()> {
     sit(plan, 0, &["--bank", &bank, "--title", &title, "--minutes=30"]).await?;
     let teachers = sit(plan, 1, &[]).await?;
     let mut codes = csv::Writer::from_path(plan.training_codes())?;
-    codes.write_record(["number", "name", "district", "access_code"])?;
-    for (who, _) in teachers {
-        codes.write_record([who.candidate.to_string(), who.name, who.district, who.access_code])?;
+    codes.write_record(["number", "name", "district", "access_code", "link"])?;
+    for (who, _, link) in teachers {
+        codes.write_record([
+            who.candidate.to_string(),
+            who.name,
+            who.district,
+            who.access_code,
+            link,
+        ])?;
     }
     Ok(codes.flush()?)
 }
@@ -135,8 +141,8 @@ fn teachers() -> String {
 }
 
 /// Plans a round, lets the teachers sit it, and waits until its tests have shown the marks by themselves. `index` counts the
-/// rounds from 0. Returns the teachers in the order of the list, each with their sitting.
-async fn sit(plan: &Plan, index: usize, flags: &[&str]) -> Result<Vec<(SignIn, SittingId)>> {
+/// rounds from 0. Returns the teachers in the order of the list, each with their sitting and their link.
+async fn sit(plan: &Plan, index: usize, flags: &[&str]) -> Result<Vec<(SignIn, SittingId, String)>> {
     let ask = async |command: &[&str]| officers::ask(plan, MANAGER, command).await;
     let round = (index + 1).to_string();
     if rows(&ask(&["round", "list", PROGRAMME]).await?["rounds"]).len() <= index {
@@ -156,7 +162,7 @@ async fn sit(plan: &Plan, index: usize, flags: &[&str]) -> Result<Vec<(SignIn, S
         }
         if !has_sat && row["planning"].is_null() && row["stage"] == "under-way" {
             let teachers = teachers().await?;
-            let sittings = teachers.iter().zip(KNOWN).map(|((who, sitting), known)| {
+            let sittings = teachers.iter().zip(KNOWN).map(|((who, sitting, _), known)| {
                 scripted::sit(plan, who, *sitting, published::answers(known[index]))
             });
             futures::future::try_join_all(sittings).await?;
@@ -170,7 +176,7 @@ async fn sit(plan: &Plan, index: usize, flags: &[&str]) -> Result<Vec<(SignIn, S
     )
 }
 
-fn sign_ins(found: &Value) -> Result<Vec<(SignIn, SittingId)>> {
+fn sign_ins(found: &Value) -> Result<Vec<(SignIn, SittingId, String)>> {
     let sign_in = |slip: &Value| {
         let who = SignIn {
             candidate: serde_json::from_value(slip["number"].clone())?,
@@ -178,12 +184,13 @@ fn sign_ins(found: &Value) -> Result<Vec<(SignIn, SittingId)>> {
             district: TRAINING.0.to_owned(),
             access_code: serde_json::from_value(slip["access_code"].clone())?,
         };
-        Ok((who, serde_json::from_value(slip["sitting"].clone())?))
+        let link = slip["link"].as_str().unwrap_or_default().to_owned();
+        Ok((who, serde_json::from_value(slip["sitting"].clone())?, link))
     };
     let slips = rows(&found["groups"])
         .iter()
         .flat_map(|group| rows(&group["slips"]));
     let mut all: Vec<_> = slips.map(sign_in).collect::<Result<_>>()?;
-    all.sort_by_key(|(who, _)| who.candidate);
+    all.sort_by_key(|(who, ..)| who.candidate);
     Ok(all)
 }

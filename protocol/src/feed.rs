@@ -136,6 +136,8 @@ pub enum Document {
     RetiredTests(RetiredTests) = 29,
     /// The installation's time zone. A node without this document uses India's.
     Zone(Zone) = 30,
+    /// Replaces `Languages` for a test's paper with negative marks, and adds the greatest of them, such as `0.25`.
+    LanguagesAndPenalty(PaperRef, Vec<String>, String) = 31,
 }
 
 /// The identity of a document. A newer document replaces an older one with the same key.
@@ -231,7 +233,9 @@ impl Document {
             Self::Site(_) => DocumentKey::Site,
             Self::Retired(_) => DocumentKey::Retired,
             Self::Lock(lock) => DocumentKey::Lock(lock.exam),
-            Self::Languages(paper, _) => DocumentKey::Languages(*paper),
+            Self::Languages(paper, _) | Self::LanguagesAndPenalty(paper, ..) => {
+                DocumentKey::Languages(*paper)
+            }
             Self::Test(exam, _) => DocumentKey::Test(*exam),
             Self::RetiredTests(_) => DocumentKey::RetiredTests,
             Self::Zone(_) => DocumentKey::Zone,

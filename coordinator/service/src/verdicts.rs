@@ -269,6 +269,9 @@ pub(crate) fn answers_until(state: &State, sitting: &Sitting, candidate: Candida
     let terms = state.terms_for(sitting, candidate, person.district);
     match own.deadline {
         _ if terms.is_cancelled() => None,
+        Some(deadline) if state.is_unsupervised_sitting(sitting.id) => {
+            Some(deadline.plus_ms(terms.amendment.time.more_ms.into()))
+        }
         // The node may have received the board's time extension as a code by telephone, which the stored deadline does
         // not show yet.
         Some(deadline) => Some(deadline.max(terms.ends())),

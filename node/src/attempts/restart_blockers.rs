@@ -13,7 +13,7 @@ const NAMED_MAX: usize = 3;
 
 /// Returns the restart blockers that are caused by exams. Candidates at a peer count too, because this node stores the
 /// copies of their answers. Drills do not count. Except on one PC, an examiner's test counts only from an hour before
-/// it opens, because some test is near on every day of the year.
+/// it opens, because some test is near on every day of the year. An unsupervised test counts only while somebody sits it.
 pub fn of_exams(catalogue: &Catalogue, table: &AttemptTable, time: &DistrictTime) -> Vec<RestartBlocker> {
     let (now, is_one_pc) = (time.now(), time.is_one_pc());
     let mut found: Vec<RestartBlocker> = planned(catalogue)
@@ -32,7 +32,7 @@ pub fn of_exams(catalogue: &Catalogue, table: &AttemptTable, time: &DistrictTime
         .collect()
 }
 
-/// Returns whether somebody is sitting an exam at this site, or could begin one now.
+/// Returns whether somebody is sitting an exam at this site, or could begin one now that has an invigilator.
 pub fn is_sitting_running(catalogue: &Catalogue, table: &AttemptTable, now: Instant) -> bool {
     does_anybody_sit(table, now)
         || planned(catalogue)
@@ -49,6 +49,7 @@ fn does_anybody_sit(table: &AttemptTable, now: Instant) -> bool {
 fn planned(catalogue: &Catalogue) -> impl Iterator<Item = &Sitting> {
     catalogue.sittings.values().filter(|sitting| {
         !sitting.id.is_drill()
+            && !catalogue.is_unsupervised(sitting)
             && !catalogue.lapsed.contains(&catalogue.original_of(sitting.id))
             && catalogue.stopped(sitting).is_none()
             && catalogue.is_selected(sitting.id)

@@ -1,17 +1,24 @@
 //! Keeps examiners' tests apart from the board's exams at a node that serves both. Pure.
 //!
 //! An examiner writes a test's questions, titles and notices. On a day of the board, a candidate could read them at a
-//! locked computer. So this node then serves no examiner's test, whichever of the two was planned first.
+//! locked computer. So this node then serves no examiner's test, whichever of the two was planned first. That
+//! pauses an unsupervised test, whoever owns it.
 
 use protocol::{
     amendment::Replacement,
+    deadline,
     exam::ExamId,
+    hall::Day,
     ids::{AttemptKey, CandidateId},
+    roster::Candidate,
     sitting::Sitting,
     time::Instant,
 };
 
 use crate::{attempts::AttemptTable, feed::Catalogue};
+
+/// The most days of the board in a row that [`pause_end`] looks past. No unsupervised test is open for longer.
+const PAUSE_DAYS_MAX: i64 = 15;
 
 /// Returns the examiner's test that `sitting` belongs to. Returns `None` for the board's sittings, and for the tests of
 /// one PC's sole officer.
@@ -19,9 +26,48 @@ pub fn test_of(catalogue: &Catalogue, sitting: &Sitting) -> Option<ExamId> {
     sitting.exam().filter(|exam| is_walled(catalogue, *exam))
 }
 
-/// Returns whether `sitting` is an examiner's test that this node must not serve at `now`.
+/// Returns whether `sitting` is a test that this node must not serve at `now`.
 pub fn is_barred(catalogue: &Catalogue, sitting: &Sitting, now: Instant) -> bool {
-    test_of(catalogue, sitting).is_some() && has_board_day(catalogue, now, now)
+    gives_way(catalogue, sitting) && has_board_day(catalogue, now, now)
+}
+
+/// Returns until when the board keeps `candidate` from beginning `sitting` at `now`, or `None` if it does not. It does so
+/// on its days, and if the attempt could run over midnight into one.
+pub fn start_barred_until(
+    catalogue: &Catalogue,
+    sitting: &Sitting,
+    candidate: &Candidate,
+    now: Instant,
+) -> Option<Instant> {
+    if !gives_way(catalogue, sitting) {
+        return None;
+    }
+    let extra_permille = catalogue.listing(sitting, candidate).candidate.extra_permille;
+    let more_ms = catalogue.amendment(sitting.id).time.more_ms;
+    let ends = deadline::at_start(sitting, now, extra_permille).plus_ms(more_ms.into());
+    has_board_day(catalogue, now, ends.max(now)).then(|| pause_end(catalogue, now))
+}
+
+/// Returns the beginning of the first day after that of `now` which the board does not have.
+pub fn pause_end(catalogue: &Catalogue, now: Instant) -> Instant {
+    let begins = |days| catalogue.zone.begins(Day(catalogue.zone.day(now).0 + days));
+    let mut all = (1..PAUSE_DAYS_MAX).map(begins);
+    let free = all.find(|at| !has_board_day(catalogue, *at, *at));
+    free.unwrap_or_else(|| begins(PAUSE_DAYS_MAX))
+}
+
+/// Returns whether an unsupervised test lists this candidate and is open at `at`.
+pub fn has_open_window(catalogue: &Catalogue, id: CandidateId, at: Instant) -> bool {
+    catalogue.sittings.values().any(|sitting| {
+        (sitting.opens..sitting.closes).contains(&at)
+            && catalogue.is_unsupervised(sitting)
+            && catalogue.admits(sitting, id)
+            && catalogue.stopped(sitting).is_none()
+    })
+}
+
+fn gives_way(catalogue: &Catalogue, sitting: &Sitting) -> bool {
+    test_of(catalogue, sitting).is_some() || catalogue.is_unsupervised(sitting)
 }
 
 /// Returns whether only examiners' tests list this candidate. Somebody on no list counts if they began such a test,

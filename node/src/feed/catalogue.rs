@@ -77,6 +77,8 @@ pub struct Catalogue {
     pub electives: HashMap<PaperRef, ElectiveItems>,
     /// The language codes of each paper that was sealed by 0.6.0 or later.
     pub languages: HashMap<PaperRef, Vec<String>>,
+    /// The greatest negative mark in each paper of a test that has any.
+    pub penalties: HashMap<PaperRef, String>,
     /// The keys of released papers. Secret: never log them.
     pub releases: HashMap<PaperRef, [u8; 32]>,
     /// The hashes of the data that this node must have to serve each sitting, if the centre has sent them.
@@ -146,6 +148,10 @@ impl Catalogue {
                 | Document::Amendment(_) => {}
                 Document::ExamTitle(exam, title) => drop(catalogue.exam_titles.insert(*exam, title.clone())),
                 Document::Languages(paper, codes) => catalogue.languages.extend([(*paper, codes.clone())]),
+                Document::LanguagesAndPenalty(paper, codes, penalty) => {
+                    catalogue.languages.insert(*paper, codes.clone());
+                    catalogue.penalties.insert(*paper, penalty.clone());
+                }
                 Document::Test(exam, notice) => catalogue.tests.extend([(*exam, notice.clone())]),
                 Document::Lock(lock) => catalogue.locks.extend([(lock.exam, *lock)]),
                 Document::Edition(notice) => catalogue.closed.extend(&notice.sittings),

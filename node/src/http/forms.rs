@@ -9,7 +9,7 @@ mod sitting;
 pub use board::{BoardForm, ShownNotices};
 pub use receipt::{CheckForm, CheckReply, SignatureState, SubmittedForm};
 pub use sign_in::{OnwardForm, SignInForm, SignInReply};
-pub use sitting::{SealedForm, SittingForm, SittingState, SittingsReply};
+pub use sitting::{SealedForm, SittingForm, SittingState, SittingsReply, TestForm};
 
 use std::borrow::Cow;
 

@@ -235,6 +235,7 @@ fn may_change(catalogue: &Catalogue, table: &AttemptTable, now: Instant, left_ms
         sittings.any(|sitting| {
             let ahead_ms = wall::test_of(catalogue, sitting).map_or(NEAR_MS, |_| TEST_NEAR_MS);
             !catalogue.lapsed.contains(&sitting.id)
+                && !catalogue.is_unsupervised(sitting)
                 && now >= sitting.opens.plus_ms(-ahead_ms)
                 && now < sitting.closes
         })

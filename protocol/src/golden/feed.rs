@@ -416,6 +416,10 @@ fn of_tests() -> Vec<(&'static str, Document)> {
             "1e 0c417369612f4b6f6c6b617461 fbb09a",
             Document::Zone(crate::zone::Zone::INDIA),
         ),
+        (
+            "1f 0301 01 026d72 0131",
+            Document::LanguagesAndPenalty(PAPER, vec!["mr".into()], "1".into()),
+        ),
     ]
 }
 

@@ -332,6 +332,7 @@ impl Browser {
                 deadline: self.deadline,
                 stays: self.stays.clone(),
                 replaced_in: None,
+                is_unsupervised: false,
             };
             return Some(RequestKind::Save { sender, answers });
         }

@@ -304,6 +304,9 @@ pub struct TestRow {
     pub district: String,
     /// The choices that its examiners can change at any time.
     pub options: TestOptions,
+    /// Whether it needs no invigilator. That was chosen at its creation.
+    #[serde(default)]
+    pub unsupervised: bool,
     /// Its batches and make-ups, in the order of their start.
     pub batches: Vec<TestBatch>,
     /// The number of candidates, not counting removed ones.

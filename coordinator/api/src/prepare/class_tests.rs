@@ -17,6 +17,7 @@ pub use self::{
     new_test::{
         BatchStart, COLUMNS_MAX, ClassDraw, ClassPeople, ClassQuestions, ClassTestPlan, CreatedClassTest,
         KeptName, ListedName, NameDoubt, NewClassTest, PlannedBatch, USUAL_GRACE_MINUTES, USUAL_MINUTES,
+        USUAL_OPEN_DAYS,
     },
     short_names::{post_test_title, short_names},
 };

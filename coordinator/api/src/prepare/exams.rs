@@ -123,6 +123,7 @@ pub struct SebFile {
 /// An exam: what people register for, and get one result in.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
+#[expect(clippy::struct_excessive_bools, reason = "independent facts about one exam")]
 pub struct ExamRow {
     /// The exam's short name, which commands and paths use.
     pub name: String,
@@ -149,6 +150,9 @@ pub struct ExamRow {
     /// Whether the console's lists leave it out.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_hidden: bool,
+    /// Whether it is a test that needs no invigilator.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unsupervised: bool,
     /// Its sittings, reserves and resits.
     pub sittings: Vec<SittingRow>,
     /// The electives that the papers of the exam's sittings offer.

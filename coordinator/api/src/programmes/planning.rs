@@ -100,6 +100,12 @@ pub struct NewRound {
     pub minutes: Option<u16>,
     /// How many minutes late somebody may begin and still get the full time. The default is the last round's, or 15.
     pub grace_minutes: Option<u16>,
+    /// Whether its tests need no invigilator. The round then opens for all on its one day, at 09:00 or at the time of its one
+    /// slot, and stays open. The default is the last round's, or false.
+    pub unsupervised: Option<bool>,
+    /// For how many days an unsupervised round is open, at most 14. It replaces `grace_minutes`. Without either, it is open
+    /// as long as the last round, or for 7 days.
+    pub open_days: Option<u16>,
 }
 
 /// The groups that sit a round. A group must match each list that is not empty.
@@ -174,6 +180,9 @@ pub struct RoundPlan {
     pub minutes: u16,
     /// How many minutes late somebody may begin and still get the full time.
     pub grace_minutes: u16,
+    /// Until when attempts may start in an unsupervised round. Null for a round that has invigilators.
+    #[serde(default)]
+    pub unsupervised_until: Option<i64>,
     /// All slots with their times of day.
     pub slots: Vec<NewSlot>,
     /// Each slot on each day on which it has tests, the earliest first.

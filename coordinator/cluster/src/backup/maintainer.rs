@@ -367,7 +367,7 @@ fn publish(backup: &ContinuousBackup, target: &Target, full: &Full) -> io::Resul
 fn is_sitting_near(state: &State, now: Instant) -> bool {
     let open = state
         .active_sittings()
-        .filter(|sitting| !state.is_closed(sitting.id));
+        .filter(|sitting| !state.is_closed(sitting.id) && !state.is_unsupervised_sitting(sitting.id));
     open.flat_map(|sitting| state.all_terms(sitting)).any(|terms| {
         terms.takes_place() && (terms.opens().plus_ms(-BEFORE_SITTING_MS)..terms.ends()).contains(&now)
     })

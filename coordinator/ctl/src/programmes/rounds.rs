@@ -116,6 +116,8 @@ fn new_round(options: &RoundOptions) -> Result<NewRound, Failure> {
         slots: options.when.slots.clone(),
         minutes: options.minutes,
         grace_minutes: options.grace,
+        unsupervised: options.unsupervised,
+        open_days: options.open_days,
     })
 }
 
@@ -266,10 +268,17 @@ fn described(plan: &RoundPlan) -> String {
     let mut lines = vec![format!("Round {}, {}: {}", plan.round, plan.title, size(plan))];
     if !plan.questions.is_empty() {
         lines.push(format!("Questions: {}", plan.questions));
-        lines.push(format!(
-            "Time: {} minutes, and {} of grace",
-            plan.minutes, plan.grace_minutes
-        ));
+        lines.push(match plan.unsupervised_until {
+            Some(until) => format!(
+                "Time: {} minutes, unsupervised, and open until {}",
+                plan.minutes,
+                times::shown(until)
+            ),
+            None => format!(
+                "Time: {} minutes, and {} of grace",
+                plan.minutes, plan.grace_minutes
+            ),
+        });
     }
     if plan.opened > 0 {
         lines.push(format!(

@@ -86,7 +86,8 @@ fn answer(
     if held && held_digest != Some(receipt.digest) {
         differences.extend(attempt.as_ref().and_then(|one| why_not_in_force(one, receipt)));
     }
-    let handed_in = attempt.filter(|attempt| is_handed_in(attempt, receipt));
+    let handed_in =
+        attempt.filter(|attempt| is_handed_in(attempt, receipt) || has_grace(state, attempt, receipt));
     let expected = |policy| {
         let counting = handed_in.as_ref().map(|attempt| attempt.digest(policy));
         counting.unwrap_or(receipt.digest)
@@ -181,6 +182,13 @@ fn on_sheet(
 fn is_handed_in(attempt: &MergedAttempt, receipt: &Receipt) -> bool {
     let standing = attempt.submission().map(|standing| standing.submission.digest);
     attempt.handed_in().is_some() && standing == Some(receipt.digest)
+}
+
+/// Returns whether the receipt is for the submission in force in an unsupervised test, where answers count that arrive
+/// after the deadline's receipt.
+fn has_grace(state: &State, attempt: &MergedAttempt, receipt: &Receipt) -> bool {
+    let standing = attempt.submission().map(|standing| standing.submission.digest);
+    state.is_unsupervised_sitting(receipt.attempt.sitting) && standing == Some(receipt.digest)
 }
 
 /// Returns whether this cluster has endorsed the key that signed the receipt. After a restore, the state may lack that

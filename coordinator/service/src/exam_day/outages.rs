@@ -41,7 +41,10 @@ pub(crate) fn newly_cut_off(
         (state.stages(original.id), state.cut_off_in(original.id).collect());
     let is_cut_off = |id: &CandidateId| {
         if !stages.begun.contains(id.0) {
-            return verdicts::answers_until(state, terms.planned, *id).is_some() && was_off(terms.closes());
+            // An absentee of an unsupervised test had days in which to begin.
+            return !state.is_unsupervised_sitting(original.id)
+                && verdicts::answers_until(state, terms.planned, *id).is_some()
+                && was_off(terms.closes());
         }
         let own = milestones(state, terms.planned.id, *id);
         let was_seen_out = own.handed_in.is_some() && own.handed_in < back;

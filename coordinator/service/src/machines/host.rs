@@ -76,8 +76,15 @@ impl Handler for GetHostStatus {
 /// goes by the sittings that are running at its site.
 fn holds_only_tests(state: &state::State, node: NodeId, now: Instant) -> bool {
     state.site_of_node(node).is_some_and(|site| {
-        let mut running = state.sittings_near(site, 0, now).peekable();
-        running.peek().is_some() && running.all(|terms| !state.delays_upkeep(terms.planned))
+        let is_idle = |original| {
+            let stages = state.stages(original);
+            state.is_unsupervised_sitting(original) && stages.begun.is_subset(&stages.handed_in)
+        };
+        let near = state.sittings_near(site, 0, now);
+        let mut running = near.filter(|terms| !is_idle(terms.original)).peekable();
+        !state.is_one_pc()
+            && running.peek().is_some()
+            && running.all(|terms| !state.delays_upkeep(terms.planned))
     })
 }
 

@@ -5,6 +5,7 @@ pub(crate) mod attendance;
 pub(crate) mod batches;
 mod create;
 pub(crate) mod file;
+pub(crate) mod lengths;
 mod make_up;
 mod naming;
 mod plan;

@@ -198,6 +198,7 @@ pub(super) fn counts(state: &State, exam: &Exam, now: Instant) -> ExamRow {
         cards: exam.cards.into(),
         slips_since: state.slips_since(exam.id()).map(|since| since.0),
         is_hidden: state.is_hidden(exam.id()),
+        unsupervised: state.is_unsupervised(exam.id()),
         electives: offered.flat_map(|offered| offered.0.keys().cloned()).collect(),
         ..ExamRow::default()
     };

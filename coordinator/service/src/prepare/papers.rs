@@ -4,6 +4,7 @@
 pub(crate) mod answer_key;
 pub(crate) mod corrections;
 pub(crate) mod electives;
+mod penalty;
 pub(crate) mod publish;
 mod release;
 mod shares;

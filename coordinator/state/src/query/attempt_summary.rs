@@ -9,12 +9,14 @@ use protocol::{
     hash::Hash,
     ids::{AttemptKey, ItemNo, NodeId, SittingId},
     merge::{LatePolicy, MergedAttempt, Register, SetAside},
+    record::SubmittedBy,
     response::Response,
 };
 
 use crate::{state::State, tables::attempt::PackedAttempt};
 
 const POLICIES: [LatePolicy; 2] = [LatePolicy::InTimeOnly, LatePolicy::CountLate];
+const OTHER_RESPONSES: &str = "handed in other responses (by the receipt's digest) than were merged";
 
 /// Whether a candidate took part, and at which nodes. It is known without unpacking their answers.
 pub(super) struct Participation {
@@ -28,6 +30,7 @@ pub(super) struct Participation {
 pub(super) struct AttemptSummary {
     pub(super) recorded: AnswerDigests,
     pub(super) is_submitted: bool,
+    is_ended_by_deadline: bool,
     pub(super) differences: Vec<String>,
     pub(super) uncounted: Uncounted,
 }
@@ -81,8 +84,7 @@ impl AttemptSummary {
         if let Some(submitted) = remainder.submission() {
             let is_known = remainder.handed_in().is_some();
             if !is_known && submitted.submission.digest != recorded.digest(LatePolicy::InTimeOnly) {
-                let what = "handed in other responses (by the receipt's digest) than were merged";
-                differences.push(what.to_owned());
+                differences.push(OTHER_RESPONSES.to_owned());
             }
         } else if has_started {
             differences.push("started but has not handed in".to_owned());
@@ -90,9 +92,20 @@ impl AttemptSummary {
         Self {
             recorded,
             is_submitted: remainder.submission().is_some(),
+            is_ended_by_deadline: remainder
+                .submission()
+                .is_some_and(|one| one.submission.by == SubmittedBy::Deadline),
             differences,
             uncounted,
         }
+    }
+
+    /// Drops the difference that is usual in an unsupervised test, where answers count after the deadline's receipt.
+    pub(super) fn in_sitting(mut self, state: &State, sitting: SittingId) -> Self {
+        if self.is_ended_by_deadline && state.is_unsupervised_sitting(sitting) {
+            self.differences.retain(|one| one != OTHER_RESPONSES);
+        }
+        self
     }
 }
 

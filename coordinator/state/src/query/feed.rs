@@ -275,7 +275,7 @@ impl State {
                 (notice, Some(electives)) => Document::ElectivePaper(notice, electives.clone()),
                 (notice, None) => Document::Paper(notice),
             },
-            DocumentKey::Languages(paper) => Document::Languages(paper, self.paper_languages(paper)?.clone()),
+            DocumentKey::Languages(paper) => self.languages_document(paper)?,
             DocumentKey::Release(paper) => Document::Release(registry.release(paper)?),
             DocumentKey::Gate(sitting) => Document::Gate(registry.gate(sitting, site)?.gate.clone()),
             DocumentKey::Check(paper) => Document::Check(registry.gates.checks.get(&paper)?.check),

@@ -174,7 +174,7 @@ impl ReconciliationDraft {
             let key = AttemptKey { sitting, candidate };
             let loaded = || state.attempts.get(key).map(AttemptSummary::of);
             if let Some(summary) = self.recounted.remove(&candidate).or_else(loaded) {
-                self.count_attempt(state, key, district, summary);
+                self.count_attempt(state, key, district, summary.in_sitting(state, sitting));
             }
         }
         left > 0

@@ -1,8 +1,8 @@
-//! The languages of sealed papers. A node never opens a paper, so it learns from the feed which mediums the paper
-//! lacks.
+//! The languages and negative marks of sealed papers. A node never opens a paper, so it learns from the feed which mediums
+//! the paper lacks, and what a test's start screen says about wrong answers.
 
 use numbered::numbered;
-use protocol::{hash::Hash, ids::PaperRef, limits::LANGUAGES_MAX, time::Instant};
+use protocol::{feed::Document, hash::Hash, ids::PaperRef, limits::LANGUAGES_MAX, time::Instant};
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -24,6 +24,8 @@ tables! {
     pub(crate) struct Languages {
         /// Each paper's language codes, keyed by the hash of the sealed paper.
         by_blob: Table<Hash, Vec<String>> = Table::new(176_u8),
+        /// The greatest negative mark in each paper of a test that has any, keyed likewise.
+        penalties: Table<Hash, String> = Table::new(92_u8),
     }
 }
 
@@ -33,6 +35,8 @@ pub enum LanguageCommand {
     /// Stores the language codes of the sealed paper with this hash. It is proposed before the paper is published, so
     /// that its feed document can share the paper's revision.
     Note(Hash, Vec<String>) = 0,
+    /// Stores the greatest negative mark of the sealed paper with this hash, such as `0.25`. It is proposed at the same time.
+    NotePenalty(Hash, String) = 1,
 }
 
 impl State {
@@ -41,11 +45,28 @@ impl State {
     pub(crate) fn paper_languages(&self, paper: PaperRef) -> Option<&Vec<String>> {
         self.subjects.languages.by_blob.get(&self.paper(paper)?.blob)
     }
+
+    pub(crate) fn paper_penalty(&self, paper: PaperRef) -> Option<&String> {
+        self.subjects.languages.penalties.get(&self.paper(paper)?.blob)
+    }
+
+    pub(crate) fn languages_document(&self, paper: PaperRef) -> Option<Document> {
+        let codes = self.paper_languages(paper)?.clone();
+        Some(match self.paper_penalty(paper) {
+            Some(penalty) => Document::LanguagesAndPenalty(paper, codes, penalty.clone()),
+            None => Document::Languages(paper, codes),
+        })
+    }
 }
 
 impl Rules for LanguageCommand {
     fn spec(&self) -> CommandSpec {
-        CommandSpec::new("note languages of paper", 10, Idempotent, Unaudited)
+        match self {
+            Self::Note(..) => CommandSpec::new("note languages of paper", 10, Idempotent, Unaudited),
+            Self::NotePenalty(..) => {
+                CommandSpec::new("note negative marks of paper", 13, Idempotent, Unaudited)
+            }
+        }
     }
 
     fn needs_two_officers(&self, _: &State) -> bool {
@@ -53,12 +74,20 @@ impl Rules for LanguageCommand {
     }
 
     fn check(&self, state: &State, _: Instant) -> Result<(), Rejection> {
-        let Self::Note(_, codes) = self;
-        room("papers", state.subjects.languages.by_blob.len(), ROWS_MAX)?;
-        count_within("languages of a paper", codes.len(), LANGUAGES_MAX)?;
-        codes
-            .iter()
-            .try_for_each(|code| text("the code of a language", code, CODE_BYTES_MAX))
+        let tables = &state.subjects.languages;
+        match self {
+            Self::Note(_, codes) => {
+                room("papers", tables.by_blob.len(), ROWS_MAX)?;
+                count_within("languages of a paper", codes.len(), LANGUAGES_MAX)?;
+                codes
+                    .iter()
+                    .try_for_each(|code| text("the code of a language", code, CODE_BYTES_MAX))
+            }
+            Self::NotePenalty(_, penalty) => {
+                room("papers", tables.penalties.len(), ROWS_MAX)?;
+                text("the negative marks", penalty, CODE_BYTES_MAX)
+            }
+        }
     }
 
     fn apply(
@@ -68,30 +97,46 @@ impl Rules for LanguageCommand {
         _: Instant,
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
-        let Self::Note(blob, codes) = self;
-        state
-            .subjects
-            .languages
-            .by_blob
-            .put(changes, *blob, codes.clone());
+        let tables = &mut state.subjects.languages;
+        match self {
+            Self::Note(blob, codes) => tables.by_blob.put(changes, *blob, codes.clone()),
+            Self::NotePenalty(blob, penalty) => tables.penalties.put(changes, *blob, penalty.clone()),
+        }
         Ok(Outcome::Done)
     }
 
     fn describe(&self, _: &State) -> String {
-        let Self::Note(_, codes) = self;
-        codes.join(", ")
+        match self {
+            Self::Note(_, codes) => codes.join(", "),
+            Self::NotePenalty(_, penalty) => penalty.clone(),
+        }
     }
+}
+
+/// Stores the row that only level 13 writes, because the first golden command runs at the level of its release.
+#[cfg(test)]
+pub(crate) fn prepare_golden(state: &mut State) {
+    let penalties = &mut state.subjects.languages.penalties;
+    penalties.put(&mut Changes::default(), Hash([7; 32]), "1".into());
 }
 
 #[cfg(test)]
 pub(crate) fn golden() -> crate::tests::Golden {
-    let command = LanguageCommand::Note(Hash([7; 32]), vec!["mr".into()]);
+    use crate::SubjectCommand::Languages;
+    let blob = Hash([7; 32]);
     crate::tests::Golden {
-        commands: vec![(
-            "17 00 07x32 01 026d72",
-            crate::SubjectCommand::Languages(command),
-            "level 10",
-        )],
-        rows: &["b0 07x32, 01 01 026d72"],
+        commands: vec![
+            (
+                "17 00 07x32 01 026d72",
+                Languages(LanguageCommand::Note(blob, vec!["mr".into()])),
+                "level 10",
+            ),
+            (
+                "17 01 07x32 0131",
+                Languages(LanguageCommand::NotePenalty(blob, "1".into())),
+                "level 13",
+            ),
+        ],
+        rows: &["b0 07x32, 01 01 026d72", "5c 07x32, 01 0131"],
     }
 }

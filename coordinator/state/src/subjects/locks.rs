@@ -76,8 +76,13 @@ impl Rules for LockCommand {
     }
 
     fn check(&self, state: &State, _: Instant) -> Result<(), Rejection> {
-        let Self::Require(exam, _) = self;
+        let Self::Require(exam, is_required) = self;
         state.known_exam(*exam)?;
+        if *is_required && state.is_unsupervised(*exam) {
+            return Err(Rejection::NotPossible(
+                "an unsupervised test is sat on any device; for locked computers, create a test that has an invigilator".into(),
+            ));
+        }
         if state.has_site_keys() {
             return Ok(());
         }

@@ -53,6 +53,8 @@ pub struct Round {
     pub duration_ms: u32,
     /// How late somebody may begin and still get the full time.
     pub grace_ms: u32,
+    /// Whether its tests need no invigilator. It then has one slot on one day, whose grace may last for days.
+    pub is_unsupervised: bool,
     /// The hash of the request that planned it, by which a repeated request is recognised.
     pub request: Hash,
     pub is_cancelled: bool,

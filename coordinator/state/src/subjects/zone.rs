@@ -64,6 +64,7 @@ impl State {
         }
         let is_near = |terms: &Terms<'_>| {
             terms.takes_place()
+                && !self.is_unsupervised_sitting(terms.planned.id)
                 && self.closing_of(terms.planned.id).is_none()
                 && (terms.opens().plus_ms(-SIGN_IN_AHEAD_MS)..terms.ends()).contains(&at)
         };

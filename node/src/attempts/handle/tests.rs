@@ -87,6 +87,7 @@ fn sender(epoch: Epoch) -> Sender {
         deadline: Instant(0),
         stays: Stays::default(),
         replaced_in: None,
+        is_unsupervised: false,
     }
 }
 

@@ -31,6 +31,8 @@ pub struct Sender {
     pub stays: Stays,
     /// If the device's access code has been replaced, the latest epoch for which it shows a token.
     pub replaced_in: Option<Epoch>,
+    /// Whether the attempt belongs to an unsupervised test, whose responses count for a while after the deadline.
+    pub is_unsupervised: bool,
 }
 
 /// One response as the device sent it.
@@ -138,7 +140,11 @@ pub fn decide_answers(
     let deadline = state.merged.deadline().unwrap_or(sender.deadline);
     let is_over = state.merged.submission().is_some();
     let is_outdated = (sender.replaced_in.zip(state.merged.epoch())).is_some_and(|(last, own)| last < own);
-    let late = is_over || is_outdated || (!state.merged.is_paused() && deadline::is_late(now, deadline));
+    let is_past = is_over || (!state.merged.is_paused() && deadline::is_late(now, deadline));
+    let has_grace = sender.is_unsupervised
+        && !is_closed_by_person(&state.merged)
+        && now.since_ms(deadline) <= deadline::UNSUPERVISED_GRACE_MS;
+    let late = is_outdated || (is_past && !has_grace);
     let mut decision = judge_answers(state, outline, sender, late, requests);
     if is_outdated && !decision.events.is_empty() {
         let note = earlier_code::note(&state.merged, sender.epoch);
@@ -195,9 +201,13 @@ pub(super) fn judge_answers(
 
 impl Sender {
     pub fn of(claims: Claims, epoch: Epoch, deadline: Instant, catalogue: &Catalogue) -> Self {
+        let sitting = claims
+            .attempt
+            .and_then(|own| catalogue.sittings.get(&own.sitting));
         Self {
             epoch,
             deadline,
+            is_unsupervised: sitting.is_some_and(|sitting| catalogue.is_unsupervised(sitting)),
             replaced_in: catalogue.is_code_replaced(&claims).then_some(epoch),
             stays: claims.stays,
         }

@@ -42,7 +42,10 @@ pub struct StartRequest<'a> {
 pub enum Elsewhere {
     /// Refuse the start, and tell the candidate about the other device.
     Refuse,
+    /// Move the attempt. Most nodes turn this into [`Self::Locked`] unless an invigilator has unlocked it.
     Move,
+    /// Move the attempt without an invigilator, as in an unsupervised test.
+    MoveUnsupervised,
     /// Refuse the start until an invigilator has unlocked the attempt.
     Locked,
 }
@@ -218,7 +221,9 @@ fn next(state: &AttemptState, epoch: Epoch, request: StartRequest<'_>) -> Result
         Elsewhere::Locked if is_elsewhere => Err(StartRefusal::UnlockNeeded {
             candidate: state.key.candidate,
         }),
-        Elsewhere::Refuse | Elsewhere::Locked | Elsewhere::Move => Ok(epoch.moved_to(request.device)),
+        Elsewhere::Refuse | Elsewhere::Locked | Elsewhere::Move | Elsewhere::MoveUnsupervised => {
+            Ok(epoch.moved_to(request.device))
+        }
     }
 }
 

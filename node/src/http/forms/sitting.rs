@@ -61,6 +61,27 @@ pub struct SittingForm {
     /// The original sitting that this one replaces, if the board has switched to a reserve paper.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reserve_of: Option<SittingId>,
+    /// What a test's start screen shows. Absent in an exam of the board.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub test: Option<TestForm>,
+}
+
+/// What a candidate may know of a test before they begin.
+#[derive(Debug, Clone, Hash, Serialize, JsonSchema)]
+pub struct TestForm {
+    /// Whether it needs no invigilator. The attempt can then be moved to another device without one, and responses count
+    /// that arrive within 15 minutes of its deadline.
+    pub unsupervised: bool,
+    /// The number of the candidate's questions. Null until this node has heard of the paper.
+    pub questions: Option<usize>,
+    /// The most that a wrong answer costs, such as `0.25`. Absent without negative marks, and for a paper that was sealed
+    /// before 0.9.0.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub penalty: Option<String>,
+    /// From when an unsupervised test goes on, if the board has this day or an attempt would run into the board's day. On
+    /// that day itself, the sitting's titles are empty.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub paused_until: Option<Instant>,
 }
 
 /// What a candidate can do in a sitting.

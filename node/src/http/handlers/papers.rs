@@ -44,8 +44,12 @@ pub async fn paper(
     });
     let found = sitting.zip(catalogue.papers.get(&paper));
     let (sitting, notice) = found.ok_or_else(|| Problem::no_paper(paper))?;
-    if wall::is_barred(&catalogue, sitting, backend.when().at) {
-        return Err(Problem::board_day());
+    let now = backend.when().at;
+    if wall::is_barred(&catalogue, sitting, now) {
+        let is_paused = catalogue.is_unsupervised(sitting);
+        return Err(Problem::board_day(
+            is_paused.then(|| wall::pause_end(&catalogue, now)),
+        ));
     }
     not_withdrawn(&catalogue, paper)?;
     let sealed = backend.feed().blob(notice.blob);

@@ -130,7 +130,10 @@ async fn admit(
         None => wall::is_only_in_tests(catalogue, backend.attempts().table(), candidate.id),
     };
     if is_walled && wall::has_board_day(catalogue, now, now) {
-        return Err(Problem::board_day());
+        let is_paused = wall::has_open_window(catalogue, candidate.id, now);
+        return Err(Problem::board_day(
+            is_paused.then(|| wall::pause_end(catalogue, now)),
+        ));
     }
     let claims = Claims {
         candidate: candidate.id,

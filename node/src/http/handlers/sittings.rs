@@ -28,7 +28,7 @@ use crate::{
     http::{
         backend::{Backend, candidate},
         extract::SignedIn,
-        forms::{BoardForm, CandidateForm, SealedForm, SittingForm, SittingState, SittingsReply},
+        forms::{BoardForm, CandidateForm, SealedForm, SittingForm, SittingState, SittingsReply, TestForm},
         look_again::look_again_ms,
         page::{is_unchanged, quoted},
         problem::Problem,
@@ -51,6 +51,9 @@ pub(super) struct Lobby<'a> {
 
 struct LobbyEntry<'a> {
     sitting: &'a Sitting,
+    /// Whether what an examiner wrote must be left out, because the board has this day.
+    is_barred: bool,
+    test: Option<TestForm>,
     exam_title: Option<&'a str>,
     amendment: &'a Amendment,
     original: SittingId,
@@ -119,7 +122,7 @@ impl<'a> Lobby<'a> {
         let theirs = sittings.filter(|sitting| {
             claims.covers(sitting, catalogue.original_of(sitting.id))
                 && is_theirs(catalogue, backend.attempts().table(), sitting, candidate)
-                && !wall::is_barred(catalogue, sitting, now)
+                && (catalogue.is_unsupervised(sitting) || !wall::is_barred(catalogue, sitting, now))
         });
         let mut sittings: Vec<LobbyEntry<'a>> = theirs
             .map(|sitting| LobbyEntry::of(backend, catalogue, sitting, candidate, now))
@@ -200,7 +203,7 @@ impl<'a> Lobby<'a> {
         (&self.choices.medium, &self.choices.electives).hash(&mut hasher);
         for entry in &self.sittings {
             (entry.sitting.id, entry.state, entry.deadline, entry.is_released).hash(&mut hasher);
-            entry.sealed.is_some().hash(&mut hasher);
+            (entry.sealed.is_some(), entry.is_barred, &entry.test).hash(&mut hasher);
         }
         quoted(&format!("{:016x}", hasher.finish()))
     }
@@ -229,6 +232,8 @@ impl<'a> LobbyEntry<'a> {
         let extra_permille = catalogue.listing(sitting, candidate).candidate.extra_permille;
         Self {
             sitting,
+            is_barred: catalogue.is_unsupervised(sitting) && wall::is_barred(catalogue, sitting, now),
+            test: test_form(catalogue, (sitting, candidate), state, now),
             exam_title: catalogue.exam_title(sitting),
             amendment,
             original: catalogue.original_of(sitting.id),
@@ -251,8 +256,13 @@ impl<'a> LobbyEntry<'a> {
         let sitting = self.sitting;
         SittingForm {
             id: sitting.id,
-            title: sitting.title.clone(),
-            exam_title: self.exam_title.map(str::to_owned),
+            title: if self.is_barred {
+                String::new()
+            } else {
+                sitting.title.clone()
+            },
+            exam_title: self.exam_title.filter(|_| !self.is_barred).map(str::to_owned),
+            test: self.test.clone(),
             paper: sitting.paper,
             opens: sitting.opens,
             closes: sitting.closes,
@@ -260,7 +270,7 @@ impl<'a> LobbyEntry<'a> {
             extra_ms: self.extra_ms,
             state: self.state,
             deadline: self.deadline,
-            board: BoardForm::of(self.amendment, |_| false),
+            board: BoardForm::of(self.amendment, |_| false).filter(|_| !self.is_barred),
             reserve_of: Some(self.original).filter(|original| *original != sitting.id),
             released: self.is_released,
             sealed: self.sealed.map(|notice| SealedForm {
@@ -270,6 +280,39 @@ impl<'a> LobbyEntry<'a> {
             }),
         }
     }
+}
+
+/// Returns `None` for a sitting of the board.
+fn test_form(
+    catalogue: &Catalogue,
+    (sitting, candidate): (&Sitting, &Candidate),
+    state: SittingState,
+    now: Instant,
+) -> Option<TestForm> {
+    let unsupervised = catalogue.test(sitting.exam()?)?.is_unsupervised;
+    let offered = catalogue.electives.get(&sitting.paper);
+    let questions = catalogue.papers.get(&sitting.paper).map(|notice| {
+        let listing = catalogue.listing(sitting, candidate);
+        let all = notice.outline.items.keys();
+        all.filter(|item| offered.is_none_or(|offered| offered.includes(&listing.choices.electives, **item)))
+            .count()
+    });
+    let paused_until = match state {
+        _ if !unsupervised => None,
+        SittingState::Waiting | SittingState::Open => {
+            wall::start_barred_until(catalogue, sitting, candidate, now.max(sitting.opens))
+        }
+        SittingState::Started => {
+            wall::is_barred(catalogue, sitting, now).then(|| wall::pause_end(catalogue, now))
+        }
+        SittingState::Submitted | SittingState::Closed | SittingState::Withdrawn => None,
+    };
+    Some(TestForm {
+        unsupervised,
+        questions,
+        penalty: catalogue.penalties.get(&sitting.paper).cloned(),
+        paused_until,
+    })
 }
 
 fn sitting_state(attempt: &AttemptState, sitting: &Sitting, now: Instant) -> SittingState {

@@ -74,7 +74,7 @@ pub async fn start(
         electives: electives.as_ref(),
         device: claims.device,
         node: backend.attempts().table().own(),
-        elsewhere: elsewhere(&form),
+        elsewhere: elsewhere(&catalogue, sitting, &form),
         release: release_state(release.is_some(), backend.feed().has_blob(notice.blob)),
         stay,
         has_new_code: catalogue.is_code_replaced(&claims),
@@ -201,19 +201,16 @@ fn not_on_board_day(
     candidate: &Candidate,
     stay: Option<AttemptClaim>,
 ) -> Result<(), Problem> {
-    if wall::test_of(catalogue, sitting).is_none() {
-        return Ok(());
-    }
-    let (now, listed) = (backend.when().at, catalogue.listing(sitting, candidate).candidate);
-    let key = key_of(sitting, candidate);
-    let until = if stay.is_some() || backend.attempts().table().has_begun(key) {
-        now
+    let now = backend.when().at;
+    let until = if stay.is_some() || backend.attempts().table().has_begun(key_of(sitting, candidate)) {
+        wall::is_barred(catalogue, sitting, now).then(|| wall::pause_end(catalogue, now))
     } else {
-        let more_ms = catalogue.amendment(sitting.id).time.more_ms;
-        deadline::at_start(sitting, now, listed.extra_permille).plus_ms(more_ms.into())
+        wall::start_barred_until(catalogue, sitting, candidate, now)
     };
-    if wall::has_board_day(catalogue, now, until.max(now)) {
-        return Err(Problem::board_day());
+    if until.is_some() {
+        return Err(Problem::board_day(
+            until.filter(|_| catalogue.is_unsupervised(sitting)),
+        ));
     }
     Ok(())
 }
@@ -277,11 +274,11 @@ fn claim(
     }
 }
 
-fn elsewhere(form: &StartForm) -> Elsewhere {
-    if form.moves {
-        Elsewhere::Move
-    } else {
-        Elsewhere::Refuse
+fn elsewhere(catalogue: &Catalogue, sitting: &Sitting, form: &StartForm) -> Elsewhere {
+    match (form.moves, catalogue.is_unsupervised(sitting)) {
+        (true, true) => Elsewhere::MoveUnsupervised,
+        (true, false) => Elsewhere::Move,
+        (false, _) => Elsewhere::Refuse,
     }
 }
 

@@ -62,6 +62,9 @@ pub(in crate::http) struct Extensions {
     /// With a refused start: when a person last reopened the attempt.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(in crate::http) reopened_at: Option<Instant>,
+    /// With `board-day`, in an unsupervised test: from when the candidate can begin or go on.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(in crate::http) paused_until: Option<Instant>,
     /// With `digest-differs`: the digest of the responses that the node holds.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(in crate::http) expected: Option<Hash>,

@@ -1,9 +1,9 @@
 //! The errors for a withdrawn paper, a cancelled sitting, a day of the board, and a candidate with another exam open.
 
 use axum::http::StatusCode;
-use protocol::{ids::PaperRef, sitting::Sitting};
+use protocol::{ids::PaperRef, sitting::Sitting, time::Instant};
 
-use super::Problem;
+use super::{Extensions, Problem};
 
 impl Problem {
     pub fn withdrawn(paper: PaperRef, reason: &str) -> Self {
@@ -21,14 +21,15 @@ impl Problem {
         Self::new("withdrawn", "The exam was cancelled", StatusCode::GONE, detail)
     }
 
-    /// Returns the 409 for an examiner's test on a day of the board. It does not name the board's exam.
-    pub fn board_day() -> Self {
-        Self::new(
-            "board-day",
-            "No test is held now",
-            StatusCode::CONFLICT,
-            "this exam server is kept for another exam at this time; ask the examiner for another day",
-        )
+    /// Returns the 409 for an examiner's test on a day of the board. It does not name the board's exam. An unsupervised
+    /// test is only paused, and has `paused_until`.
+    pub fn board_day(paused_until: Option<Instant>) -> Self {
+        let remedy = paused_until.map_or("ask the examiner for another day", |_| "come back after it");
+        let detail = format!("this exam server is kept for another exam at this time; {remedy}");
+        Self::new("board-day", "No test is held now", StatusCode::CONFLICT, detail).with(&Extensions {
+            paused_until,
+            ..Extensions::default()
+        })
     }
 
     /// Returns the 409 for a start while the candidate has a running attempt in `other`.

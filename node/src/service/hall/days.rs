@@ -25,12 +25,14 @@ pub(super) const MARGIN_MS: i64 = 2 * 3_600_000;
 /// day's code.
 const NIGHT_MS: i64 = 5 * 3_600_000;
 
-/// Returns the sittings other than drills and reserve sittings, which replace an original with a reserve paper.
+/// Returns the sittings other than drills, unsupervised tests and reserve sittings, which replace an original with a
+/// reserve paper.
 pub(super) fn originals(catalogue: &Catalogue) -> impl Iterator<Item = &Sitting> {
     catalogue
         .sittings
         .values()
         .filter(|one| !one.id.is_drill() && catalogue.original_of(one.id) == one.id)
+        .filter(|one| !catalogue.is_unsupervised(one))
 }
 
 /// Returns the [`originals`] of one examiner's test, or for `None` those of no examiner's test.

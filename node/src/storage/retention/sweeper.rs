@@ -278,8 +278,10 @@ impl Sweeper {
     }
 
     /// Returns whether all attempts in the log are over. It reads the whole log, so it is called only when nothing else
-    /// prevents the removal.
+    /// prevents the removal. An attempt in an unsupervised test lasts until the window closes, because a node that had
+    /// forgotten it would let its candidate begin again.
     fn completion(&self, reader: &FrameReader, now: Instant) -> Completion {
+        let catalogue = self.deps.feed.catalogue();
         let (mut from, mut seen, mut since) = (Sequence(1), HashSet::new(), Instant(i64::MIN));
         loop {
             let frames = match reader.read(from, READ_BYTES) {
@@ -294,6 +296,10 @@ impl Sweeper {
             };
             for (_, record) in frames.iter().flat_map(Frame::known_records) {
                 if seen.insert(record.attempt) {
+                    let sitting = catalogue.sittings.get(&record.attempt.sitting);
+                    if sitting.is_some_and(|one| now < one.closes && catalogue.is_unsupervised(one)) {
+                        return Completion::Open;
+                    }
                     match self.deps.table.completion(record.attempt, now) {
                         Completion::Open => return Completion::Open,
                         Completion::Since(at) => since = since.max(at),

@@ -10,6 +10,8 @@ use crate::{Decided, InputError, prepare::test_banks::BankSaved};
 pub const USUAL_MINUTES: u16 = 60;
 /// The minutes of grace, unless the request or an earlier test gives others.
 pub const USUAL_GRACE_MINUTES: u16 = 15;
+/// The days for which an unsupervised test is open, unless the request or an earlier test gives others.
+pub const USUAL_OPEN_DAYS: u16 = 7;
 /// The maximum number of a list's further columns that a test keeps.
 pub const COLUMNS_MAX: usize = 6;
 
@@ -45,9 +47,16 @@ pub struct NewClassTest {
     pub minutes: Option<u16>,
     /// How many minutes late somebody may begin and still get the full time. The default is the earlier test's, or 15.
     pub grace_minutes: Option<u16>,
+    /// Whether the test needs no invigilator. It then has one batch, which may be open for days. This cannot be changed
+    /// later. The default is the earlier test's, or false.
+    pub unsupervised: Option<bool>,
+    /// For how many days an unsupervised test is open, at most 14. It replaces `grace_minutes`. Without either, it is open
+    /// as long as the earlier test, or for 7 days.
+    pub open_days: Option<u16>,
     /// Splits the people into this many batches of equal size. Without it, the batches are those of the list.
     pub batches: Option<u16>,
-    /// Whether the test closes by itself and shows the marks. The default is true for an examiner.
+    /// Whether the test closes by itself and shows the marks. The default is true for an examiner, and for an
+    /// unsupervised test.
     pub closes_itself: Option<bool>,
     /// Whether candidates see their rank and percentile.
     #[serde(default)]
@@ -136,6 +145,7 @@ pub struct ClassDraw {
 /// What a request would create.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
+#[expect(clippy::struct_excessive_bools, reason = "independent facts about one test")]
 pub struct ClassTestPlan {
     /// The short name.
     pub name: String,
@@ -145,6 +155,9 @@ pub struct ClassTestPlan {
     pub district: String,
     /// Whether it is a test, which has an owner. Otherwise it is an exam that officers run.
     pub is_test: bool,
+    /// Whether it needs no invigilator.
+    #[serde(default)]
+    pub unsupervised: bool,
     /// Whether an earlier request with this name got as far as the paper, so that no file need be uploaded again.
     pub has_paper: bool,
     /// Whether an earlier request with this name has registered the people too, so that nothing is left to create.

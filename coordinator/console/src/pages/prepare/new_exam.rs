@@ -10,7 +10,7 @@ use ops_api::{
     machines::districts::ListDistricts,
     prepare::{
         board::GetBoard,
-        class_tests::{USUAL_GRACE_MINUTES, USUAL_MINUTES, post_test_title, short_names},
+        class_tests::{USUAL_GRACE_MINUTES, USUAL_MINUTES, USUAL_OPEN_DAYS, post_test_title, short_names},
         exams::{CreateExam, ExamRow, ExamStep, ListExams, NewExam},
         slips::SLIPS_MAX,
         test_banks::{BankRow, ListBanks},
@@ -54,6 +54,8 @@ struct Proposed {
     bank: String,
     minutes: i64,
     grace_minutes: i64,
+    is_unsupervised: bool,
+    open_days: i64,
 }
 
 impl Proposed {
@@ -69,18 +71,28 @@ impl Proposed {
             },
             minutes: USUAL_MINUTES.into(),
             grace_minutes: USUAL_GRACE_MINUTES.into(),
+            is_unsupervised: false,
+            open_days: USUAL_OPEN_DAYS.into(),
         }
     }
 
     fn post_test(earlier: &ExamRow) -> Option<Self> {
         let first = earlier.sittings.first()?;
         let minutes = i64::from(first.duration_ms) / MINUTE_MS;
+        let open_minutes = (first.closes - first.opens) / MINUTE_MS;
+        let (grace_minutes, open_days) = if earlier.unsupervised {
+            (USUAL_GRACE_MINUTES.into(), (open_minutes / (24 * 60)).max(1))
+        } else {
+            ((open_minutes - minutes).max(0), USUAL_OPEN_DAYS.into())
+        };
         Some(Self {
             title: post_test_title(&earlier.title),
             people: earlier.name.clone(),
             bank: format!("{SAME_AS}{}", earlier.name),
             minutes,
-            grace_minutes: ((first.closes - first.opens) / MINUTE_MS - minutes).max(0),
+            grace_minutes,
+            is_unsupervised: earlier.unsupervised,
+            open_days,
         })
     }
 }

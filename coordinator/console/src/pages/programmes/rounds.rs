@@ -98,6 +98,10 @@ fn request(cx: &Context) -> Result<NewRound, ServiceError> {
         slots: slots.collect(),
         minutes: form.get("minutes")?,
         grace_minutes: form.get("late")?,
+        unsupervised: form
+            .has("unsupervised")
+            .then(|| form.text("unsupervised") == "true"),
+        open_days: form.get("open_days")?,
         ..NewRound::default()
     })
 }

@@ -214,6 +214,12 @@ pub(crate) struct CreateOptions {
     /// How many minutes late somebody may begin and get the full time [default: 15, or as in the earlier test]
     #[arg(long, value_name = "MINUTES")]
     pub(super) grace: Option<u16>,
+    /// Needs no invigilator: each person sits it when and where they like, and sees their total at once [default: no, or as in the earlier test]
+    #[arg(long, value_name = "yes|no", num_args = 0..=1, require_equals = true, default_missing_value = "yes", value_parser = BoolishValueParser::new(), hide_possible_values = true)]
+    pub(super) unsupervised: Option<bool>,
+    /// For how many days it is open if it is unsupervised, at most 14 [default: 7, or as in the earlier test]
+    #[arg(long, value_name = "DAYS", conflicts_with = "grace")]
+    pub(super) open_days: Option<u16>,
     /// Split the list into this many batches [default: as the list says]
     #[arg(long, value_name = "COUNT")]
     pub(super) batches: Option<u16>,

@@ -178,6 +178,8 @@ fn request(
         starts,
         minutes: options.minutes,
         grace_minutes: options.grace,
+        unsupervised: options.unsupervised,
+        open_days: options.open_days,
         batches: options.batches,
         closes_itself: options.closes_itself,
         shows_rank: options.rank,

@@ -121,10 +121,11 @@ pub(super) fn one(shown: &Shown) -> String {
         .map(String::as_str)
         .collect();
     let mut text = format!(
-        "{}: {} in {}\nexaminers: {}\n{}\n{}",
+        "{}: {} in {}{}\nexaminers: {}\n{}\n{}",
         printable(&test.title),
         counted(test.registered as usize, "candidate", "candidates"),
         printable(&test.district),
+        if test.unsupervised { ", unsupervised" } else { "" },
         if examiners.is_empty() {
             "the officer".to_owned()
         } else {
@@ -214,11 +215,12 @@ pub(super) fn plan(plan: &ClassTestPlan) -> String {
         ]
     });
     format!(
-        "{} ({}) in {}, {}; {} of {} keep their slips\n{}",
+        "{} ({}) in {}, {}{}; {} of {} keep their slips\n{}",
         printable(&plan.title),
         plan.name,
         printable(&plan.district),
         times::length(plan.duration_ms.into()),
+        if plan.unsupervised { ", unsupervised" } else { "" },
         plan.known,
         plan.people.len(),
         table(&["batch", "opens", "ends", "people"], rows)

@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use clap::{Args, Subcommand};
+use clap::{Args, Subcommand, builder::BoolishValueParser};
 use ops_api::programmes::planning::NewSlot;
 
 use crate::{
@@ -149,6 +149,12 @@ pub(crate) struct RoundOptions {
     /// How many minutes late somebody may begin and get the full time [default: as in the last round, or 15]
     #[arg(long, value_name = "MINUTES")]
     pub(super) grace: Option<u16>,
+    /// Needs no invigilator: each person sits it when and where they like, and sees their total at once [default: as in the last round, or no]
+    #[arg(long, value_name = "yes|no", num_args = 0..=1, require_equals = true, default_missing_value = "yes", value_parser = BoolishValueParser::new(), hide_possible_values = true)]
+    pub(super) unsupervised: Option<bool>,
+    /// For how many days it is open if it is unsupervised, at most 14 [default: as in the last round, or 7]
+    #[arg(long, value_name = "DAYS", conflicts_with = "grace")]
+    pub(super) open_days: Option<u16>,
     /// Only for these districts
     #[arg(long = "district", value_name = "NAME", value_delimiter = ',')]
     pub(super) districts: Vec<String>,

@@ -48,11 +48,13 @@ impl Waits {
             {
                 found.add_obstacle(WaitKind::Other, &state.zone().restate(&why.to_string()));
             }
+            found.add_grace(state, exam, now);
             found.add_servers(state, exam, &sessions, now);
             found.all.extend(patience::for_examiner(state, exam));
             if automatic::owner(state, exam).is_some()
                 && !found.has(WaitKind::Batch)
                 && !found.has(WaitKind::Examiner)
+                && !found.has(WaitKind::LateAnswers)
             {
                 found
                     .all
@@ -120,6 +122,20 @@ impl Waits {
         found
     }
 
+    /// Keeps an unsupervised test open while answers after somebody's deadline still count.
+    fn add_grace(&mut self, state: &State, exam: ExamId, now: Instant) {
+        let all = state
+            .unclosed_sittings(exam)
+            .filter_map(|one| state.grace_ends(one.id));
+        if let Some(until) = all.max().filter(|until| now < *until && self.obstacle.is_none()) {
+            let text = format!(
+                "Somebody did not hand in before their time ended, and answers that are still on their device count until {}.",
+                moment(state.zone(), until)
+            );
+            self.add_obstacle(WaitKind::LateAnswers, &text);
+        }
+    }
+
     /// Adds each node that has not confirmed an opened batch. A connected node confirms only once a batch is over, so
     /// it is left out until then.
     fn add_servers(&mut self, state: &State, exam: ExamId, sessions: &Sessions, now: Instant) {
@@ -147,7 +163,8 @@ impl Waits {
                     "may hold answers, and is not connected".to_owned(),
                 ),
             };
-            if kind == WaitKind::ExamServer || !self.has(WaitKind::Batch) {
+            if kind == WaitKind::ExamServer || !(self.has(WaitKind::Batch) || self.has(WaitKind::LateAnswers))
+            {
                 self.all.push(wait(kind, &format!("Exam server {name} {what}.")));
             }
         }

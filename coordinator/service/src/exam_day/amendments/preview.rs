@@ -401,7 +401,14 @@ fn warn_of_times(
             // A test's examiner must not read of other exams, and the board's plan wins over any test.
             let is_apart = other.exam != own.exam
                 && (state.is_examiners_exam(own.exam) || state.is_examiners_exam(other.exam));
-            if !is_apart && meets(own) && (!meets(&before) || shared.contains_key(&other.planned.id)) {
+            let is_flexible = [own.original, other.original]
+                .map(|id| state.is_unsupervised_sitting(id))
+                .contains(&true);
+            if !is_apart
+                && !is_flexible
+                && meets(own)
+                && (!meets(&before) || shared.contains_key(&other.planned.id))
+            {
                 clashes
                     .entry((other.planned.id, &other.planned.title))
                     .or_default()

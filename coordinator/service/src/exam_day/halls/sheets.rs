@@ -227,6 +227,7 @@ fn exams(
     let mut coming: Vec<_> = state
         .terms_in(venue)
         .filter(|terms| terms.takes_place() && state.zone().begins(first) <= terms.ends())
+        .filter(|terms| !state.is_unsupervised_sitting(terms.original))
         .collect();
     coming.sort_by_key(Terms::opens);
     let mut days = BTreeMap::<_, Vec<_>>::new();

@@ -159,8 +159,11 @@ impl TestHall {
         })
     }
 
-    /// Returns the test's batches by day, from `first` on.
+    /// Returns the test's batches by day, from `first` on. An unsupervised test has no invigilators, and so no days.
     fn batches(&self, state: &State, first: Day) -> BTreeMap<Day, Vec<HallExam>> {
+        if state.is_unsupervised(self.exam) {
+            return BTreeMap::new();
+        }
         let all = state.sittings_in(Some(self.exam));
         let mut coming: Vec<_> = all
             .map(|one| state.terms(one, self.district))

@@ -54,7 +54,7 @@ pub(super) fn sittings_by_site(state: &State, now: Instant) -> BTreeMap<Site, Ve
     let mut all = BTreeMap::<_, Vec<_>>::new();
     for sitting in counted_sittings(state, now) {
         // Readiness and alarms are about the board's exams. An examiner watches her own test.
-        if state.is_examiners_exam(sitting.exam()) {
+        if state.is_examiners_exam(sitting.exam()) || state.is_unsupervised_sitting(sitting.id) {
             continue;
         }
         for site in state.sites_of(sitting) {

@@ -11,6 +11,7 @@ use ops_api::{
 use protocol::{exam::ExamId, sitting::Sitting, time::Instant};
 use state::{State, time_in_india};
 
+use super::lengths::Lengths;
 use crate::{Caller, ServiceError, prepare::exams::listed_people::Person, query};
 
 const BATCHES_MAX: usize = 26;
@@ -39,10 +40,21 @@ pub(super) struct Timing {
     earlier: BTreeMap<String, Range<i64>>,
 }
 
-/// Divides the class as the request says. [`Timing::set`] gives the batches their times.
-pub(super) fn divide(asked: &NewClassTest, people: &[Person]) -> Result<Vec<PlannedBatch>, ServiceError> {
+/// Divides the class as the request says. [`Timing::set`] gives the batches their times. An unsupervised test has one
+/// batch, whatever the list says.
+pub(super) fn divide(
+    asked: &NewClassTest,
+    lengths: Lengths,
+    people: &[Person],
+) -> Result<Vec<PlannedBatch>, ServiceError> {
     let groups = match asked.batches {
+        _ if lengths.is_unsupervised && (asked.batches > Some(1) || asked.starts.len() > 1) => {
+            return Err(ServiceError::bad_request(
+                "an unsupervised test is open to everybody at once; give one start, and no batches",
+            ));
+        }
         Some(count) => split(people.len(), count.into()),
+        None if lengths.is_unsupervised => split(people.len(), 1),
         None => as_listed(people.iter().map(|one| (one.name(), one.batch.as_str())))?,
     };
     let is_divided = groups.len() > 1;

@@ -10,7 +10,7 @@ use ops_api::{
     prepare::{
         class_tests::{
             CheckClassTest, ClassPeople, ClassQuestions, ClassTestPlan, NameDoubt, NewClassTest,
-            USUAL_GRACE_MINUTES, USUAL_MINUTES, post_test_title,
+            post_test_title,
         },
         slips::SLIPS_MAX,
         test_banks::SaveBank,
@@ -27,13 +27,14 @@ use protocol::{
 use state::{
     Command, Stamped, State, SubjectCommand,
     exam::{Exam, ExamCommand, ExamSettings},
-    examiners::{ExaminerCommand, ExaminerId, NewTest, TestOptions},
+    examiners::{ExaminerId, NewTest, TestOptions},
 };
 
 use self::repeat::{Difference, HeldBatch};
 use super::{
     batches::{self, Timing},
     file::QuestionFile,
+    lengths::{AskedLengths, Lengths},
     naming,
     questions::Questions,
 };
@@ -117,10 +118,11 @@ impl Plan {
             plan.with_papers_checked(&worker, &own, differences)
         };
         let mut plan = blocking::run(check).await??;
-        if caller.examiner().is_some() {
+        if caller.examiner().is_some() || plan.reply.unsupervised {
             for batch in &plan.reply.batches {
                 let (opens, closes) = (Instant(batch.opens), Instant(batch.closes));
-                let mut found = board_days::warnings(service, plan.district, opens, closes);
+                let mut found =
+                    board_days::warnings(service, plan.district, opens..closes, plan.reply.unsupervised);
                 found.retain(|one| !plan.reply.warnings.contains(one));
                 plan.reply.warnings.extend(found);
             }
@@ -160,7 +162,8 @@ impl<'a> Planner<'a> {
         let (questions, title) = self.questions(of_questions)?;
         let name = naming::choose(state, self.caller, (asked, &title), self.now)?;
         let first_of = |exam: &'a Exam| state.sittings_of(exam).next();
-        let (duration_ms, window_ms) = self.lengths(of_questions.or(of_people).and_then(first_of))?;
+        let lengths = self.lengths(of_questions.or(of_people).and_then(first_of))?;
+        let (duration_ms, unsupervised) = (lengths.duration_ms as u32, lengths.is_unsupervised);
         let before = of_people.or(of_questions).and_then(first_of);
         let district = self.district(named.or(before.and_then(|one| one.districts.first().copied())))?;
         let (mut people, doubts) = self.people(of_people, duration_ms)?;
@@ -169,11 +172,14 @@ impl<'a> Planner<'a> {
         }
         let repeated = of_people.or(of_questions).into_iter();
         let repeated: Vec<_> = repeated.flat_map(|exam| state.sittings_of(exam)).collect();
-        let (id, timing) = (ExamId::of(&name), Timing::new(asked, window_ms, &repeated));
+        let (id, timing) = (
+            ExamId::of(&name),
+            Timing::new(asked, lengths.window_ms, &repeated),
+        );
         let held = state
             .exam(id)
             .map_or_default(|exam| repeat::held_batches(state, exam));
-        let mut batches = batches::divide(asked, &people)?;
+        let mut batches = batches::divide(asked, lengths, &people)?;
         timing.set(
             &mut batches,
             (state.slips_since(id).unwrap_or(self.now), held.len()),
@@ -182,13 +188,14 @@ impl<'a> Planner<'a> {
         let create = state
             .exam(id)
             .is_none()
-            .then(|| self.command(&name, &title, district));
+            .then(|| self.command((&name, &title), district, lengths));
         let shown = |one: &Person| (one.name().to_owned(), one.patch.roll.clone().unwrap_or_default());
         let reply = ClassTestPlan {
             name,
             title,
             district: query::district_name(state, district),
             is_test: self.owner.is_some(),
+            unsupervised,
             has_paper: !held.is_empty(),
             exists: state.registration_count(id) > 0,
             electives: questions.electives(state),
@@ -206,7 +213,7 @@ impl<'a> Planner<'a> {
             questions,
             timing,
             district,
-            options: self.options(),
+            options: self.options(lengths),
             create: create.transpose()?,
             held,
             first: None,
@@ -260,6 +267,9 @@ impl<'a> Planner<'a> {
                 ServiceError::bad_request(format!("mend “{}” in the list: {why}", person.name()))
             })?;
         }
+        if reply.unsupervised {
+            return Ok(());
+        }
         batches::check_free(
             state,
             self.caller,
@@ -269,12 +279,12 @@ impl<'a> Planner<'a> {
         )
     }
 
-    fn options(&self) -> TestOptions {
+    fn options(&self, lengths: Lengths) -> TestOptions {
         TestOptions {
             closes_itself: self
                 .asked
                 .closes_itself
-                .unwrap_or(self.caller.examiner().is_some()),
+                .unwrap_or(self.caller.examiner().is_some() || lengths.is_unsupervised),
             shows_rank: self.asked.shows_rank,
         }
     }
@@ -335,24 +345,28 @@ impl<'a> Planner<'a> {
         }
     }
 
-    /// Returns the length of an attempt, and for how long a batch is open.
-    fn lengths(&self, earlier: Option<&Sitting>) -> Result<(u32, i64), ServiceError> {
-        let in_ms = |minutes: u16| i64::from(minutes) * MINUTE_MS;
-        let usual = earlier.map_or((in_ms(USUAL_MINUTES), in_ms(USUAL_GRACE_MINUTES)), |one| {
-            let duration_ms = i64::from(one.duration_ms);
-            (duration_ms, (one.closes.since_ms(one.opens) - duration_ms).max(0))
-        });
-        let duration_ms = self.asked.minutes.map_or(usual.0, in_ms);
-        let window_ms = duration_ms + self.asked.grace_minutes.map_or(usual.1, in_ms);
-        if !(1..=in_ms(MINUTES_MAX)).contains(&duration_ms) {
+    fn lengths(&self, earlier: Option<&Sitting>) -> Result<Lengths, ServiceError> {
+        let asked = AskedLengths {
+            minutes: self.asked.minutes,
+            grace_minutes: self.asked.grace_minutes,
+            unsupervised: self.asked.unsupervised,
+            open_days: self.asked.open_days,
+        };
+        let lengths = asked.resolve(earlier.map(|one| Lengths {
+            is_unsupervised: self.state.is_unsupervised_sitting(one.id),
+            duration_ms: one.duration_ms.into(),
+            window_ms: one.closes.since_ms(one.opens),
+        }))?;
+        if !(1..=i64::from(MINUTES_MAX) * MINUTE_MS).contains(&lengths.duration_ms) {
             return Err(ServiceError::bad_request("give 1 to 1,440 minutes to answer"));
         }
-        if self.caller.examiner().is_some() && window_ms + duration_ms > state::examiners::BATCH_MS_MAX {
+        let is_long = lengths.window_ms + lengths.duration_ms > state::examiners::BATCH_MS_MAX;
+        if is_long && self.caller.examiner().is_some() && !lengths.is_unsupervised {
             return Err(ServiceError::bad_request(
                 "a batch lasts at most 12 hours, with its minutes of grace and twice the minutes to answer, for extra time; give fewer minutes",
             ));
         }
-        Ok((duration_ms as u32, window_ms))
+        Ok(lengths)
     }
 
     /// Returns `given`, or else the caller's only district, or her only one with a node.
@@ -414,22 +428,30 @@ impl<'a> Planner<'a> {
     }
 
     /// Returns the command that creates the exam, after the state has checked it.
-    fn command(&self, name: &str, title: &str, district: DistrictId) -> Result<Command, ServiceError> {
+    fn command(
+        &self,
+        (name, title): (&str, &str),
+        district: DistrictId,
+        lengths: Lengths,
+    ) -> Result<Command, ServiceError> {
         let settings = ExamSettings {
             title: title.to_owned(),
             board: self.state.default_board_name(),
             report_before_minutes: 0,
         };
-        let (name, options) = (name.to_owned(), self.options());
+        let (name, options) = (name.to_owned(), self.options(lengths));
         let command = match self.owner {
-            Some(owner) => SubjectCommand::Examiners(ExaminerCommand::Create(NewTest {
-                name,
-                settings,
-                owner,
-                district,
-                options,
-            })),
-            None if options != TestOptions::default() => {
+            Some(owner) => {
+                let new = NewTest {
+                    name,
+                    settings,
+                    owner,
+                    district,
+                    options,
+                };
+                SubjectCommand::Examiners(new.into_command(lengths.is_unsupervised))
+            }
+            None if options != TestOptions::default() || lengths.is_unsupervised => {
                 return Err(ServiceError::conflict(
                     "this will be an exam that officers run, which they close and publish themselves; leave out the options of a test",
                 ));

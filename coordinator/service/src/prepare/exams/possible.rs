@@ -28,8 +28,8 @@ pub(super) fn fill(row: &mut ExamRow, state: &State, held: &[Terms<'_>], now: In
         ),
         (ExamAction::Unseat, is_open && has_unopened && row.seated > 0),
         (ExamAction::Cards, is_open && will_be_sat),
-        (ExamAction::HallSheets, will_be_sat),
-        (ExamAction::Lock, row.step < ExamStep::Over),
+        (ExamAction::HallSheets, will_be_sat && !row.unsupervised),
+        (ExamAction::Lock, row.step < ExamStep::Over && !row.unsupervised),
         (ExamAction::Close, row.step == ExamStep::Over),
         (ExamAction::Results, has_sheets),
         (

@@ -146,6 +146,7 @@ fn brief_row(state: &State, exam: &Exam, test: &Test, now: Instant) -> TestRow {
         batches,
         step: row.step,
         is_hidden: row.is_hidden,
+        unsupervised: row.unsupervised,
         round: state
             .round_test(exam.id())
             .and_then(|place| listed_rounds::name(state, test.owner, place.round)),

@@ -314,6 +314,9 @@ pub(crate) async fn publish(
         texts.keep_sections_together();
     }
     let notes = notes_to_store(service, sealing, side);
+    let may_be_for_test = service
+        .centre
+        .read(|state| sealing.hand.map_or(side, |hand| state.side_of_draw(hand.draw)) != Side::Board);
     let _turn = service.caches.numbering_paper.lock().await;
     let mut number = service
         .centre
@@ -331,6 +334,9 @@ pub(crate) async fn publish(
         .await?;
         let blob = put_blob(service, caller, &sealed.bytes, side).await?;
         note_for_nodes(service, caller, blob, (&texts, &keys)).await?;
+        if may_be_for_test {
+            super::penalty::note(service, caller, (blob, &texts)).await?;
+        }
         tags::store(service, caller, (number, blob), notes.clone()).await?;
         let mut command = Command::PublishPaper {
             paper: sealing.version_of,

@@ -78,7 +78,7 @@ fn of_lead(state: &State, way: Way, release: &PlannedRelease, one: &AffectedSitt
         return Some(early(paper, lead_ms, &name(one)));
     }
     let last_start_ms = (one.closes - duration_ms(one)).saturating_sub(release.at.max(one.opens));
-    (last_start_ms > DAY_MS / 2).then(|| {
+    (last_start_ms > DAY_MS / 2 && !state.is_unsupervised_sitting(one.sitting)).then(|| {
         format!(
             "candidates can begin {} for {} after paper {paper} is released",
             name(one),

@@ -51,6 +51,12 @@ pub(super) async fn of(
     let service = service.clone();
     blocking::run(move || {
         warnings.extend(times(&plan, &service.zone(), service.now()));
+        if plan
+            .exam()
+            .is_some_and(|exam| service.centre.read(|state| state.is_unsupervised(exam)))
+        {
+            warnings.retain(|one| !matches!(one, PlanWarning::LongWindow { .. } | PlanWarning::OpensAtNight));
+        }
         warnings.extend(
             service
                 .centre

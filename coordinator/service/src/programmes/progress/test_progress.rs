@@ -110,7 +110,8 @@ impl Survey {
         };
         let needs = &mut found.row.needs;
         needs.extend((found.held > 0).then_some(NeedKind::HeldMarks));
-        if found.row.stage != RoundStage::Done && !place.group.trainer.is_none_or(is_activated) {
+        let needs_trainer = found.row.stage != RoundStage::Done && !state.is_unsupervised(exam);
+        if needs_trainer && !place.group.trainer.is_none_or(is_activated) {
             needs.push(NeedKind::NotActivated);
         }
         needs.sort_unstable();
@@ -220,7 +221,8 @@ impl Survey {
     fn has_boards_day(&mut self, state: &State, terms: &Terms<'_>) -> bool {
         let key @ (district, from, until) = (terms.district, terms.opens().max(self.now), terms.ends());
         let entry = self.board_days.entry(key);
-        *entry.or_insert_with(|| !state.board_days(district, from, until).is_empty())
+        !state.is_unsupervised_sitting(terms.original)
+            && *entry.or_insert_with(|| !state.board_days(district, from, until).is_empty())
     }
 
     /// Whether a test that everybody has finished will not close by itself, or should have long ago.

@@ -4,7 +4,7 @@ use std::{collections::BTreeSet, sync::Arc};
 
 use exams::fold;
 use ops_api::{
-    prepare::class_tests::{ClassQuestions, USUAL_GRACE_MINUTES, USUAL_MINUTES, post_test_title},
+    prepare::class_tests::{ClassQuestions, post_test_title},
     programmes::planning::{NewRound, RoundAudience},
 };
 use papers::plural::counted;
@@ -22,7 +22,11 @@ use super::{Key, placement, preview, times};
 use crate::{
     Caller, Remedy, Service, ServiceError,
     machines::districts,
-    prepare::class_tests::{file::QuestionFile, questions::Questions},
+    prepare::class_tests::{
+        file::QuestionFile,
+        lengths::{AskedLengths, Lengths},
+        questions::Questions,
+    },
 };
 
 /// Stands for a slot's paper until that is sealed.
@@ -94,23 +98,15 @@ impl Request {
     pub(super) fn draft(&self, state: &State, caller: &Caller, now: Instant) -> Result<Draft, ServiceError> {
         let (asked, zone, model) = (&self.asked, state.zone(), self.model(state));
         let last = model.map(|(_, round)| round);
-        let in_ms = |given: Option<u16>, before: Option<u32>, usual: u16| {
-            given
-                .map(|minutes| u32::from(minutes) * 60_000)
-                .or(before)
-                .unwrap_or(u32::from(usual) * 60_000)
-        };
+        let lengths = self.lengths(last)?;
         let audience = self.audience.as_ref().or(last.map(|one| &one.audience));
         let mut round = Round {
             title: self.title(state, last),
             board: state.default_board_name(),
             audience: audience.cloned().unwrap_or_default(),
-            duration_ms: in_ms(asked.minutes, last.map(|one| one.duration_ms), USUAL_MINUTES),
-            grace_ms: in_ms(
-                asked.grace_minutes,
-                last.map(|one| one.grace_ms),
-                USUAL_GRACE_MINUTES,
-            ),
+            duration_ms: lengths.duration_ms as u32,
+            grace_ms: (lengths.window_ms - lengths.duration_ms) as u32,
+            is_unsupervised: lengths.is_unsupervised,
             ..Round::default()
         };
         let people = state.members_from(self.key.0, CandidateId(0));
@@ -122,14 +118,16 @@ impl Request {
                 _ => "nobody on the list matches these districts, trainers and batches; choose others",
             }));
         }
-        let before = last.and_then(|one| one.slots.first());
+        let alike = last.filter(|one| one.is_unsupervised == round.is_unsupervised);
+        let before = alike.and_then(|one| one.slots.first());
         let days = times::days(
             &asked.days,
             &before.map_or_default(|slot| times::days_of(zone, &slot.opens)),
         )?;
-        let slots = match last {
+        let slots = match alike {
             _ if !asked.slots.is_empty() => asked.slots.clone(),
             Some(last) => preview::slots_of(state, last),
+            None if round.is_unsupervised => vec![placement::only_slot()],
             None => placement::usual_slots(&groups, days.len(), round.window_ms()),
         };
         for (slot, opens) in slots.iter().zip(times::resolve(zone, &slots, &days, now)?) {
@@ -148,6 +146,20 @@ impl Request {
             questions,
             source,
         })
+    }
+
+    fn lengths(&self, last: Option<&Round>) -> Result<Lengths, ServiceError> {
+        let asked = AskedLengths {
+            minutes: self.asked.minutes,
+            grace_minutes: self.asked.grace_minutes,
+            unsupervised: self.asked.unsupervised,
+            open_days: self.asked.open_days,
+        };
+        asked.resolve(last.map(|one| Lengths {
+            is_unsupervised: one.is_unsupervised,
+            duration_ms: one.duration_ms.into(),
+            window_ms: one.window_ms(),
+        }))
     }
 
     /// Returns the round from which the defaults come.

@@ -65,7 +65,7 @@ impl<'a> Placement<'a> {
             .filter(|(opens, _)| is_in_time(self.round, *opens, self.now))
             .map(|one| (uses(one), one))
             .min()?;
-        if uses > 0 && group.trainer.is_some() {
+        if uses > 0 && group.trainer.is_some() && !self.round.is_unsupervised {
             return None;
         }
         self.occupy(group, slot, opens);
@@ -106,6 +106,14 @@ pub(super) fn named_slot(round: &Round, batch: &str) -> Option<u8> {
     let found = named.max_by_key(|(_, slot)| slot.name.len());
     let found = found.or_else(|| all.find(|(_, slot)| part.is_some() && day_part(&slot.name) == part));
     found.map(|(index, _)| index)
+}
+
+/// Returns the one slot of an unsupervised round, which all groups share.
+pub(super) fn only_slot() -> NewSlot {
+    NewSlot {
+        name: "Any time".into(),
+        time: USUAL_SLOTS[0].1.into(),
+    }
 }
 
 /// Returns the slots of a first round: the parts of the day that batches name, and as many more as a trainer needs.

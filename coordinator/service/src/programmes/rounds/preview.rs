@@ -68,7 +68,8 @@ pub(super) fn describe(
     let taken: BTreeSet<_> = starts
         .into_iter()
         .flat_map(|(district, opens)| {
-            board_days::warnings(service, district, opens, opens.plus_ms(round.window_ms()))
+            let window = opens..opens.plus_ms(round.window_ms());
+            board_days::warnings(service, district, window, round.is_unsupervised)
         })
         .collect();
     plan.warnings.extend(taken);
@@ -101,7 +102,12 @@ fn summary(state: &State, (_, id): Key, round: &Round, tests: &[&Wanted]) -> Rou
         }
         .len() as u32;
     }
+    let planned = round.slots.first().and_then(|slot| slot.opens.first());
+    let last = starts.keys().map(|(opens, _)| opens).max().or(planned);
     RoundPlan {
+        unsupervised_until: last
+            .filter(|_| round.is_unsupervised)
+            .map(|opens| opens.0 + round.window_ms()),
         round: id.to_string(),
         title: round.title.clone(),
         people: starts.values().map(|start| start.people).sum(),
@@ -181,7 +187,7 @@ fn bounds(state: &State, work: &Work) -> Vec<String> {
     }
 }
 
-/// Names the other rounds in which people of `tests` sit at the same time.
+/// Names the other rounds in which people of `tests` sit at the same time. An unsupervised round clashes with none.
 fn clashes(state: &State, (programme, id): Key, round: &Round, tests: &[&Wanted]) -> Vec<String> {
     let each = tests
         .iter()
@@ -194,7 +200,8 @@ fn clashes(state: &State, (programme, id): Key, round: &Round, tests: &[&Wanted]
         Some(Stay { from, until })
     };
     let mut all = Vec::new();
-    for (other, _) in state.rounds(programme).filter(|(other, _)| *other != id) {
+    let others = state.rounds(programme).filter(|(other, _)| *other != id);
+    for (other, _) in others.filter(|(_, one)| !(one.is_unsupervised || round.is_unsupervised)) {
         if state
             .round_progress(programme, other)
             .is_some_and(|noted| noted.stage == Stage::Over)

@@ -214,7 +214,11 @@ impl<'a> Comparison<'a> {
                 continue;
             };
             if !self.is_open(index) {
-                over.extend((!test.people.is_empty()).then_some(group));
+                // An unsupervised test closes once all its people have handed in, which may be days before its round ends.
+                let has_time = self.round.is_unsupervised
+                    && self.is_closed(index)
+                    && placement::is_in_time(self.round, test.opens, self.now);
+                over.extend((!test.people.is_empty() && !has_time).then_some(group));
                 continue;
             }
             open.insert(group);

@@ -2,7 +2,8 @@
 //! replicated, so only a proposer may call it, and never the code that applies a command.
 
 use protocol::{
-    ids::{NodeId, SittingId},
+    deadline::UNSUPERVISED_GRACE_MS,
+    ids::{AttemptKey, CandidateId, NodeId, SittingId},
     site::Site,
     sitting::Sitting,
     time::Instant,
@@ -50,8 +51,26 @@ impl State {
         };
         self.tallies(original)
             .filter_map(of_site)
+            .chain(self.grace_ends(original))
             .max()
             .unwrap_or_default()
+    }
+
+    /// Returns until when answers count in an unsupervised test's attempts that no person has handed in. Returns `None`
+    /// if there is no such attempt, and for any other sitting.
+    pub fn grace_ends(&self, original: SittingId) -> Option<Instant> {
+        if !self.is_unsupervised_sitting(original) {
+            return None;
+        }
+        let stages = self.stages(original);
+        let waiting = stages.begun - stages.handed_in_by_person;
+        let sittings = std::iter::once(original).chain(self.reserves_of(original).map(|one| one.id));
+        let keys = sittings.flat_map(|sitting| {
+            let all = waiting.iter().map(CandidateId);
+            all.map(move |candidate| AttemptKey { sitting, candidate })
+        });
+        let last = keys.filter_map(|key| self.milestones(key).deadline).max()?;
+        Some(last.plus_ms(UNSUPERVISED_GRACE_MS))
     }
 
     /// Whether [`super::DeliveryCommand::Settle`] would change anything.

@@ -179,16 +179,20 @@ impl State {
     }
 
     /// Returns a candidate's sittings outside this exam that overlap `within`. Each comes with its time span and the
-    /// registration, which is `None` for a sitting that belongs to no exam.
+    /// registration, which is `None` for a sitting that belongs to no exam. An unsupervised test overlaps nothing, because
+    /// its candidates choose their own time.
     pub fn other_stays(
         &self,
         timetable: &Timetable,
         (exam, id): (ExamId, CandidateId),
         within: Stay,
     ) -> Vec<(SittingId, Stay, Option<&Registration>)> {
+        if self.is_unsupervised(exam) {
+            return Vec::new();
+        }
         let others = timetable
             .exams_during(within)
-            .filter(|other| *other != exam)
+            .filter(|other| *other != exam && !self.is_unsupervised(*other))
             .filter_map(|other| {
                 let one = &self
                     .registered(other, id)

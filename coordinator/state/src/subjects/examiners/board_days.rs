@@ -16,9 +16,11 @@ impl State {
     }
 
     /// Whether the main server's restart and a new hall key wait for `sitting`. They do not wait for examiners' tests,
-    /// because some test is near on every day of the year. One PC has no other server, so there they do.
+    /// because some test is near on every day of the year. One PC has no other server, so there they do. They never
+    /// wait for an unsupervised test, which may be open for days.
     pub fn delays_upkeep(&self, sitting: &Sitting) -> bool {
-        self.is_one_pc() || !self.is_examiners_exam(sitting.exam())
+        !self.registry.active.is_unsupervised(sitting.exam())
+            && (self.is_one_pc() || !self.is_examiners_exam(sitting.exam()))
     }
 
     /// Returns the days between `from` and `until` on which the district's own nodes serve no examiner's test. A

@@ -81,6 +81,17 @@ pub enum ExaminerCommand {
     CreateUnsupervised(NewTest) = 8,
 }
 
+impl NewTest {
+    /// Returns the command that creates this test.
+    pub fn into_command(self, is_unsupervised: bool) -> ExaminerCommand {
+        if is_unsupervised {
+            ExaminerCommand::CreateUnsupervised(self)
+        } else {
+            ExaminerCommand::Create(self)
+        }
+    }
+}
+
 impl Rules for ExaminerCommand {
     fn spec(&self) -> CommandSpec {
         let (name, retry, audit) = match self {
@@ -162,8 +173,9 @@ impl Rules for ExaminerCommand {
             Self::Create(new) => create(state, new, (by, at), changes)?,
             Self::CreateUnsupervised(new) => {
                 create(state, new, (by, at), changes)?;
-                let all = &mut state.subjects.examiners.unsupervised;
-                all.put(changes, ExamId::of(&new.name), ());
+                let exam = ExamId::of(&new.name);
+                state.subjects.examiners.unsupervised.put(changes, exam, ());
+                state.index_exam(exam);
             }
             Self::OwnBlob(blob, side) => state.subjects.examiners.blobs.put(changes, *blob, *side),
             Self::ReserveNumbers(exam, count) => {

@@ -431,7 +431,8 @@ fn things_of_subject(command: &SubjectCommand) -> Vec<Thing<'_>> {
         S::Slips(SlipCommand::Renew(id)) => vec![Person(*id)],
         S::Plans(PlanCommand::Replan(plan)) => vec![Sitting(plan.sitting)],
         S::Deliveries(DeliveryCommand::WriteOff(sitting, ..)) => vec![Sitting(*sitting)],
-        S::Banks(BankCommand::NoteTags(blob, _)) | S::Languages(LanguageCommand::Note(blob, _)) => {
+        S::Banks(BankCommand::NoteTags(blob, _))
+        | S::Languages(LanguageCommand::Note(blob, _) | LanguageCommand::NotePenalty(blob, _)) => {
             vec![Blob(*blob)]
         }
         // The service counts an examiner's password guesses and reads under her own name.

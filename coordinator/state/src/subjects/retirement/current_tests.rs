@@ -191,7 +191,10 @@ impl State {
         }
     }
 
-    fn index_exam(&mut self, exam: ExamId) {
+    pub(crate) fn index_exam(&mut self, exam: ExamId) {
+        if self.is_unsupervised(exam) {
+            self.registry.active.unsupervised.insert(exam);
+        }
         if !self.is_examiners_exam(Some(exam)) {
             self.registry.index_active_exam(exam);
         } else if self.is_current_test(exam) {

@@ -81,7 +81,7 @@ impl NewRoundTest {
             round.revision == self.revision && tests.filter(is_own).count() == usize::from(self.earlier);
         let slot = round.slots.get(usize::from(self.slot)).filter(|_| is_due);
         let slot = slot.ok_or_else(|| Rejection::NotPossible("the round has changed meanwhile".into()))?;
-        let create = ExaminerCommand::Create(NewTest {
+        let new = NewTest {
             name: self.name.clone(),
             settings: ExamSettings {
                 title: round.title.clone(),
@@ -94,7 +94,8 @@ impl NewRoundTest {
                 closes_itself: true,
                 shows_rank: false,
             },
-        });
+        };
+        let create = new.into_command(round.is_unsupervised);
         let batch = Some(&self.group.batch).filter(|batch| !batch.is_empty());
         let sitting = NewSitting {
             title: batch.unwrap_or(&slot.name).clone(),
@@ -194,6 +195,9 @@ impl PaperCopy {
         own.apply(state, by, at, changes)?;
         if let Some(languages) = state.paper_languages(source).cloned() {
             LanguageCommand::Note(blob, languages).apply(state, by, at, changes)?;
+        }
+        if let Some(penalty) = state.paper_penalty(source).cloned() {
+            LanguageCommand::NotePenalty(blob, penalty).apply(state, by, at, changes)?;
         }
         let new = NewPaper {
             paper: None,

@@ -15,7 +15,7 @@ use crate::{
     },
     state::State,
     storage::row::Number,
-    subjects::examiners::{BATCH_MS_MAX, ExaminerId},
+    subjects::examiners::{BATCH_MS_MAX, ExaminerId, check_window},
 };
 
 /// The maximum number of a round's slots. Each has its own draw.
@@ -70,8 +70,11 @@ impl Round {
     pub fn check(&self) -> Result<(), Rejection> {
         text("the round's title", &self.title, TITLE_BYTES_MAX)?;
         text("the board's name", &self.board, TITLE_BYTES_MAX)?;
+        if self.is_unsupervised {
+            check_window(self.window_ms(), self.duration_ms.into())?;
+        }
         if !DURATION_MS.contains(&self.duration_ms)
-            || self.window_ms() + i64::from(self.duration_ms) > BATCH_MS_MAX
+            || (!self.is_unsupervised && self.window_ms() + i64::from(self.duration_ms) > BATCH_MS_MAX)
         {
             return Err(Rejection::Invalid(
                 "give at least one minute to answer. With its minutes of grace and twice those to answer, for extra time, a slot lasts at most 12 hours".into(),
@@ -96,6 +99,11 @@ impl Round {
     }
 
     fn check_times(&self, times: &Times) -> Result<(), Rejection> {
+        if self.is_unsupervised && times.iter().flatten().count() > 1 {
+            return Err(Rejection::Invalid(
+                "an unsupervised round opens once, and then stays open; give only its first day, and at most one slot".into(),
+            ));
+        }
         let has_days = |opens: &Vec<Instant>| (1..=DAYS_MAX).contains(&opens.len());
         if times.len() == self.slots.len()
             && (1..=SLOTS_MAX).contains(&times.len())

@@ -17,6 +17,8 @@ pub(crate) struct Active {
     /// The examiners' current tests.
     pub(crate) tests: BTreeSet<ExamId>,
     pub(crate) retired: BTreeSet<ExamId>,
+    /// The unsupervised tests, including retired ones.
+    pub(crate) unsupervised: BTreeSet<ExamId>,
     pub(crate) sittings: BTreeSet<SittingId>,
     /// The sittings that belong to no examiner's test.
     pub(crate) board_sittings: BTreeSet<SittingId>,
@@ -40,6 +42,10 @@ impl Active {
     /// Returns the number of all exams, including retired tests.
     pub(crate) fn exam_count(&self) -> usize {
         self.exams.len() + self.tests.len() + self.retired.len()
+    }
+
+    pub(crate) fn is_unsupervised(&self, exam: Option<ExamId>) -> bool {
+        exam.is_some_and(|exam| self.unsupervised.contains(&exam))
     }
 
     pub(super) fn index_sitting(&mut self, id: SittingId, exam: Option<ExamId>) {

@@ -124,11 +124,12 @@ impl Registry {
     }
 
     /// Returns the other sittings that overlap in time with `own`, each with the candidates who are in both. `own`
-    /// describes one sitting, with an entry for each site to check.
+    /// describes one sitting, with an entry for each site to check. An unsupervised test overlaps nothing.
     pub(crate) fn overlaps(&self, own: &[Terms<'_>], rule: Clashes) -> Vec<(&Sitting, Vec<CandidateId>)> {
         // Group by time window, because hundreds of venues have only a few different times.
         let mut windows = BTreeMap::<_, RoaringBitmap>::new();
-        for own in own {
+        let has_fixed_time = |terms: &Terms<'_>| !self.active.is_unsupervised(terms.exam);
+        for own in own.iter().filter(|own| has_fixed_time(own)) {
             *windows
                 .entry((own.original, own.opens(), own.ends()))
                 .or_default() |= self.members(own);
@@ -136,7 +137,10 @@ impl Registry {
         let shared = |other: &Sitting| -> Vec<CandidateId> {
             let mut both = RoaringBitmap::new();
             // Compare across all sites, because one person may sit two exams in different districts.
-            for other in self.all_terms(other).filter(|other| rule.counts(other)) {
+            for other in self
+                .all_terms(other)
+                .filter(|other| rule.counts(other) && has_fixed_time(other))
+            {
                 let mut theirs = None;
                 for ((original, opens, ends), members) in &windows {
                     if *original != other.original && *opens < other.ends() && other.opens() < *ends {

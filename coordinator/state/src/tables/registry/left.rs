@@ -203,6 +203,13 @@ impl Registry {
                 .filter(|(from, _)| *from <= opens)
                 .map(|(_, closes)| closes)
                 .max()?;
+            // Whoever begins an unsupervised test later than that signs in under the new key.
+            let is_unsupervised = self.active.is_unsupervised(sitting.exam());
+            let closes = if is_unsupervised {
+                closes.min(opens)
+            } else {
+                closes
+            };
             Some(closes.plus_ms(i64::from(sitting.duration_ms)))
         };
         sittings.filter_map(ends).fold(at, Instant::max)

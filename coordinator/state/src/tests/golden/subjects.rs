@@ -94,6 +94,9 @@ fn subjects_write_their_golden_audit_entries_and_rows() {
         if matches!(golden.commands[0].1, SubjectCommand::ClassLists(_)) {
             crate::class_lists::prepare_golden(&mut state);
         }
+        if matches!(golden.commands[0].1, SubjectCommand::Languages(_)) {
+            crate::languages::prepare_golden(&mut state);
+        }
         let mut founding = own_state(&golden.commands[0].1);
         let state = founding.as_mut().unwrap_or(&mut state);
         for (_, command, expected) in golden.commands {
@@ -150,7 +153,8 @@ fn apply_where_possible(state: &mut State, command: SubjectCommand) -> String {
         // The subject's other commands keep running at the level of their release.
         SubjectCommand::Examiners(
             ExaminerCommand::RenewSlips(_) | ExaminerCommand::CreateUnsupervised(_),
-        ) => {
+        )
+        | SubjectCommand::Languages(crate::languages::LanguageCommand::NotePenalty(..)) => {
             let mut upgraded = state.clone();
             must_apply(&mut upgraded, Command::FinishUpgrade { level: 13 });
             apply(&mut upgraded, command)

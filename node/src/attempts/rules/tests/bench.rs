@@ -181,6 +181,7 @@ pub(super) fn sender(epoch: Epoch) -> Sender {
         deadline: OPENS,
         stays: Stays::default(),
         replaced_in: None,
+        is_unsupervised: false,
     }
 }
 

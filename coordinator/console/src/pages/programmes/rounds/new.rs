@@ -3,7 +3,9 @@
 use ops_api::{
     prepare::{
         banks::BlueprintRow,
-        class_tests::{ClassDraw, ClassQuestions, ClassTestPlan, USUAL_GRACE_MINUTES, USUAL_MINUTES},
+        class_tests::{
+            ClassDraw, ClassQuestions, ClassTestPlan, USUAL_GRACE_MINUTES, USUAL_MINUTES, USUAL_OPEN_DAYS,
+        },
         test_banks::{ListBanks, SaveBank},
     },
     programmes::{

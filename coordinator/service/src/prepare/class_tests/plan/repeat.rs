@@ -86,6 +86,11 @@ pub(super) fn compare(state: &State, exam: &Exam, plan: &Plan) -> Vec<Difference
             "set its options",
         ));
     }
+    match (state.is_unsupervised(exam.id()), plan.reply.unsupervised) {
+        (true, false) => found.push(Difference("it is unsupervised".into(), "")),
+        (false, true) => found.push(Difference("it has an invigilator".into(), "")),
+        (true, true) | (false, false) => {}
+    }
     found.extend(compare_batches(state, plan));
     if plan.reply.exists {
         found.extend(compare_people(state, exam.id(), plan));

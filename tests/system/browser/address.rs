@@ -1,4 +1,7 @@
-//! One printed address, the portal's, leads the teachers of two districts to their examiner's tests.
+//! One printed address, the portal's, leads the teachers of two districts to their examiner's tests. So do the
+//! links of their slips.
+
+mod links;
 
 use std::process::Stdio;
 
@@ -20,11 +23,63 @@ async fn browser_finds_the_exam_from_one_address_and_keeps_it_at_another() -> Re
     if !super::is_ready() {
         return Ok(());
     }
-    let cluster = Cluster::builder().districts(&["mumbai", "pune"]).start().await?;
-    let portal = Portal::of(&cluster).await?;
+    let builder = Cluster::builder().districts(&["mumbai", "pune"]);
+    let cluster = builder.settings(links::VERBOSE).start().await?;
+    let mut portal = Portal::new("portal")?;
+    portal.settings = links::VERBOSE;
+    portal.join(&cluster, &[]).await?;
     let nodes = [cluster.nodes_of("mumbai"), cluster.nodes_of("pune")].concat();
-    for node in &nodes {
-        make_public(&cluster, node).await?;
+    list_on_portal(&cluster, &portal, &nodes).await?;
+
+    ops(&cluster, "account add Trainer --examiner").await?;
+    let invitation = ops(&cluster, "account invitation Trainer").await?;
+    let mut trainer = Person::new(&cluster, "Trainer");
+    trainer
+        .activate(invitation["code"].as_str().context("an invitation")?)
+        .await?;
+    let exam = Exam::made(6);
+    let hold = async |name: &str, district: &str, list: &str| {
+        hold_test(&cluster, &trainer, &exam, (name, district), list).await
+    };
+    let mumbai = hold("mumbai", "mumbai", "T2,Meera\nT3,Ravi\nT4,Sita").await?;
+    let pune = hold("pune", "pune", "T1,Asha").await?;
+    let sheets = trainer.ctl("test sheet test-pune").await?;
+
+    let slips = [pune, mumbai].concat();
+    let person = |(one, link): &(SignIn, String)| json!({ "candidate": one.candidate, "code": one.code, "link": link });
+    let server = |node: &NodePlan| json!({ "host": host_of(node), "port": node.https.port(), "operator": node.operator.port() });
+    let servers: Value = nodes.iter().map(server).collect();
+    let people: Value = slips.iter().map(person).collect();
+    let browse = async |script: &str, step: &str| -> Result<()> {
+        let ran = tokio::process::Command::new("node")
+            .args(["--test", "--test-reporter=spec", script])
+            .current_dir(workspace().join("tests/browser"))
+            .env("PARIKSHA_STEP", step)
+            .env("PARIKSHA_PORTAL", &portal.url)
+            .env("PARIKSHA_PEOPLE", people.to_string())
+            .env("PARIKSHA_NOTES", portal.path("notes.json"))
+            .env("PARIKSHA_SERVERS", servers.to_string())
+            .env("PARIKSHA_SHEET", sheets[0].to_string())
+            .stdin(Stdio::null())
+            .kill_on_drop(true)
+            .status();
+        ensure!(ran.await?.success(), "{script} failed");
+        Ok(())
+    };
+    browse("portal/address.mjs", "address").await?;
+    has_her_marks(&portal, &trainer, &exam).await?;
+    browse("portal/link.mjs", "before").await?;
+    hold("moved", "mumbai", "T1,Asha\nT4,Sita").await?;
+    browse("portal/link.mjs", "moved").await?;
+
+    let link = links::open_one_test_and_nothing_else(&cluster, &portal, &trainer, &slips[3].0).await?;
+    let secrets: Vec<_> = slips.into_iter().map(|(one, _)| one.code).chain([link]).collect();
+    links::are_in_no_log(&cluster, &portal, &secrets)
+}
+
+async fn list_on_portal(cluster: &Cluster, portal: &Portal, nodes: &[NodePlan]) -> Result<()> {
+    for node in nodes {
+        make_public(cluster, node).await?;
     }
     let urls: Vec<_> = nodes
         .iter()
@@ -35,7 +90,7 @@ async fn browser_finds_the_exam_from_one_address_and_keeps_it_at_another() -> Re
         "nobody has approved a link"
     );
     until("the main server knows every address", async || {
-        ops(&cluster, &format!("portal links --approve {}", urls.join(" "))).await
+        ops(cluster, &format!("portal links --approve {}", urls.join(" "))).await
     })
     .await?;
     until("the portal lists every exam server", async || {
@@ -43,36 +98,10 @@ async fn browser_finds_the_exam_from_one_address_and_keeps_it_at_another() -> Re
         ensure!(listed.values().flatten().count() == nodes.len(), "{listed:?}");
         Ok(())
     })
-    .await?;
+    .await
+}
 
-    ops(&cluster, "account add Trainer --examiner").await?;
-    let invitation = ops(&cluster, "account invitation Trainer").await?;
-    let mut trainer = Person::new(&cluster, "Trainer");
-    trainer
-        .activate(invitation["code"].as_str().context("an invitation")?)
-        .await?;
-    let exam = Exam::made(6);
-    let mumbai = hold_test(&cluster, &trainer, &exam, "mumbai", "Meera\nRavi").await?;
-    let pune = hold_test(&cluster, &trainer, &exam, "pune", "Asha").await?;
-    let sheets = trainer.ctl("test sheet test-pune").await?;
-
-    let person = |one: &SignIn| json!({ "candidate": one.candidate, "code": one.code });
-    let server = |node: &NodePlan| json!({ "host": host_of(node), "port": node.https.port(), "operator": node.operator.port() });
-    let servers: Value = nodes.iter().map(server).collect();
-    let people: Value = pune.iter().chain(&mumbai).map(person).collect();
-    let ran = tokio::process::Command::new("node")
-        .args(["--test-reporter=spec", "portal/address.mjs"])
-        .current_dir(workspace().join("tests/browser"))
-        .env("PARIKSHA_PORTAL", &portal.url)
-        .env("PARIKSHA_PEOPLE", people.to_string())
-        .env("PARIKSHA_NOTES", portal.path("notes.json"))
-        .env("PARIKSHA_SERVERS", servers.to_string())
-        .env("PARIKSHA_SHEET", sheets[0].to_string())
-        .stdin(Stdio::null())
-        .kill_on_drop(true)
-        .status();
-    ensure!(ran.await?.success(), "address.mjs failed");
-
+async fn has_her_marks(portal: &Portal, trainer: &Person<'_>, exam: &Exam) -> Result<()> {
     let notes: Value = serde_json::from_slice(&std::fs::read(portal.path("notes.json"))?)?;
     let right = exam.score(&super::responses(&notes["moved"])?);
     // The test closes by itself, because its only teacher has handed in.
@@ -82,7 +111,11 @@ async fn browser_finds_the_exam_from_one_address_and_keeps_it_at_another() -> Re
     .await?;
     let total = marks[0]["marks"]["total"].as_str().context("a total")?;
     ensure!(total.parse() == Ok(right), "{marks} has not {right}");
-    Ok(())
+    until("the portal has her marks", async || {
+        ensure!(portal.board().await?.has_tests);
+        Ok(())
+    })
+    .await
 }
 
 /// Only the test's browser looks this name up, and it maps it to loopback.
@@ -110,26 +143,23 @@ async fn make_public(cluster: &Cluster, node: &NodePlan) -> Result<()> {
     .await
 }
 
-/// Opens a test in `district`, and returns its slips once the district's nodes accept them.
+/// Opens a test in `district`, and returns its slips with their links, once the district's nodes accept them.
 async fn hold_test(
     cluster: &Cluster,
     trainer: &Person<'_>,
     exam: &Exam,
-    district: &str,
+    (name, district): (&str, &str),
     names: &str,
-) -> Result<Vec<SignIn>> {
-    let list = cluster.file("names.csv", format!("Name\n{names}\n"))?;
+) -> Result<Vec<(SignIn, String)>> {
+    let list = cluster.file("names.csv", format!("ID,Name\n{names}\n"))?;
     let paper = cluster.file("paper.csv", &exam.csv)?;
-    let test = format!("--name test-{district} --title Training-{district} --district {district}");
+    let test = format!("--name test-{name} --title Training-{name} --district {district}");
     trainer
         .ctl(&format!(
             "test create {test} --names {list} --file {paper} --opens now"
         ))
         .await?;
-    let (slips, mut all) = (
-        trainer.ctl(&format!("test slips test-{district}")).await?,
-        Vec::new(),
-    );
+    let (slips, mut all) = (trainer.ctl(&format!("test slips test-{name}")).await?, Vec::new());
     for slip in crate::staff::rows(&slips) {
         let one = SignIn {
             candidate: slip["number"].to_string().parse()?,
@@ -143,7 +173,7 @@ async fn hold_test(
         for url in crowd::addresses(cluster, &one) {
             crowd::signed_in_at(&url, &one).await?;
         }
-        all.push(one);
+        all.push((one, slip["link"].as_str().context("a link")?.to_owned()));
     }
     Ok(all)
 }

@@ -132,7 +132,9 @@ impl World {
             Step::Answer(index, item, seq, option) => {
                 let mut request = choose(item, seq, option.unwrap_or_default());
                 request.response = option.and(request.response);
-                return bench.decide_for(&sender(stay(index)), &[request], at).events;
+                let mut sender = sender(stay(index));
+                sender.is_unsupervised = true;
+                return bench.decide_for(&sender, &[request], at).events;
             }
             Step::HandIn(index, chosen) => {
                 let epoch = stay(index);

@@ -76,7 +76,7 @@ class Banner {
     if (extendedMs > 0) parts.push(h("p", { "data-extended": true }, extensionWords(say, extendedMs)));
     if (kind === "none") return parts;
     const advice = kind === "back" ? [] : [
-      kind === "long" && !test?.isUnsupervised && say("raiseHand"), say(attempt?.isFrozen ? "keepOpen" : "goOnAnswering"),
+      kind === "long" && say("raiseHand"), say(attempt?.isFrozen ? "keepOpen" : "goOnAnswering"),
       test && !canReload() && say("doNotReload"),
     ];
     const line = [say(TEXTS[kind]), ...advice].filter(Boolean).join(" ");

@@ -26,6 +26,7 @@ mod probe;
 pub mod problem;
 pub mod route;
 mod routes;
+mod slots;
 mod stream;
 #[cfg(test)]
 mod tests;
@@ -64,10 +65,11 @@ pub struct Settings {
     /// An extra address, usually port 80, at which plain HTTP requests are directed to HTTPS. The HTTPS port always
     /// does that too.
     pub landing_address: Option<SocketAddr>,
-    /// The maximum number of concurrent connections. A further connection's first request gets a 503 that names other
-    /// nodes.
+    /// The maximum number of concurrent connections. A further one takes the place of the slowest, first of the
+    /// addresses that have the most.
     pub connections_max: usize,
     /// The maximum number of requests that are handled concurrently. Further requests get a 503 that names other nodes.
+    /// A request counts once its body has arrived. As many again may wait longer than 3 s for their bodies.
     pub requests_max: usize,
     /// The maximum size of a request's body.
     pub body_bytes_max: usize,
@@ -78,11 +80,9 @@ pub struct Settings {
     /// How long a connection may be idle before its buffers are freed, in seconds. That happens within twice this time,
     /// and the connection's next request then costs about 50 µs more CPU.
     pub rest_seconds: u64,
-    /// The maximum number of concurrent TLS handshakes. Further clients wait, without the memory that a handshake
-    /// needs.
+    /// The maximum number of TLS handshakes that have lasted longer than 3 s. Beyond it, the slowest are closed.
     pub handshakes_max: usize,
-    /// The timeout for a TLS handshake including the wait for a free slot, in seconds. A handshake may occupy its slot
-    /// for a third of this time.
+    /// The timeout for a TLS handshake, in seconds.
     pub handshake_seconds: u64,
     /// How long requests may continue after shutdown has begun, in seconds.
     pub drain_seconds: u64,
@@ -113,7 +113,7 @@ impl Default for Settings {
             body_seconds: 10,
             idle_seconds: 75,
             rest_seconds: 5,
-            handshakes_max: 512,
+            handshakes_max: 2_048,
             handshake_seconds: 10,
             drain_seconds: 5,
             token_hours: 12,

@@ -42,7 +42,7 @@ pub use extend::{CANDIDATES_MAX, ExtendForm, ExtendReply, ExtendedAttempt, Gain,
 pub use needs::{Presence, WithNeeds};
 pub use open_paper::{OpenPaperForm, OpenPaperReply};
 pub use reopen::{ReopenForm, ReopenedAttempt};
-pub use status::{Certificates, Report};
+pub use status::{Certificates, Report, Stalling};
 pub use telephone::{CodeEntered, CodeForm};
 pub use unlock::{UnlockForm, UnlockReply, UnlockedAttempt};
 
@@ -142,6 +142,7 @@ struct Shared {
     /// The faults that the last periodic health check found, or `None` before the first check.
     faults: Mutex<Option<Vec<String>>>,
     last_visitor: Mutex<Option<IpAddr>>,
+    stalling: Mutex<Option<Stalling>>,
     /// Since when this node has been waiting to catch up with a peer that joined before it, in monotonic time.
     awaits_since_ms: Mutex<Option<u64>>,
     unfinished: Mutex<hall::Unfinished>,
@@ -164,6 +165,7 @@ impl Service {
                 was_not_ready: AtomicBool::default(),
                 faults: Mutex::default(),
                 last_visitor: Mutex::default(),
+                stalling: Mutex::default(),
                 awaits_since_ms: Mutex::default(),
                 unfinished: Mutex::default(),
                 seating: tokio::sync::Mutex::default(),

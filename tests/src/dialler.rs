@@ -82,10 +82,15 @@ impl Dialler {
 
     /// A new connection, its handshake done.
     pub async fn dial(&self) -> Result<Connection> {
-        let socket = TcpSocket::new_v4()?;
         // An ended connection keeps its port for a minute: thousands of them a second need more addresses than one.
         let source = self.dialled.fetch_add(1, Ordering::Relaxed) % SOURCES + 1;
-        socket.bind((Ipv4Addr::new(127, 0, 1, source as u8), 0).into())?;
+        self.dial_from(Ipv4Addr::new(127, 0, 1, source as u8)).await
+    }
+
+    /// Like [`Self::dial`], from the loopback address `source`.
+    pub async fn dial_from(&self, source: Ipv4Addr) -> Result<Connection> {
+        let socket = TcpSocket::new_v4()?;
+        socket.bind((source, 0).into())?;
         let stream = socket
             .connect(self.address)
             .await

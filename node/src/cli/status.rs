@@ -45,6 +45,9 @@ pub(super) fn run(flags: &Status) -> Result<(), Failure> {
     for doubt in &report.clock.doubts {
         stdout::line(format_args!("clock: {doubt}"))?;
     }
+    if let Some(stalling) = report.stalling {
+        stdout::line(format_args!("ALARM: {stalling}"))?;
+    }
     for reason in &report.reasons {
         stdout::line(format_args!("not ready: {reason}"))?;
     }

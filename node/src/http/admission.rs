@@ -1,6 +1,6 @@
-//! Admission control: limits how many requests are handled concurrently. It is checked before a request's body is read.
-//! An overloaded node rejects further requests at once, so that the admitted ones stay fast. The last quarter of the
-//! slots is reserved for saves, which candidates wait for.
+//! Admission control: limits how many requests are handled concurrently. It is checked once a request's body has arrived,
+//! so a slow client occupies no slot. An overloaded node rejects further requests at once, so that the admitted ones stay
+//! fast. The last quarter of the slots is reserved for saves, which candidates wait for.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 

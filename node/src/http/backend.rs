@@ -25,7 +25,7 @@ use crate::{
     log::on_disk::LogsOnDisk,
     peers::{first_contact::FirstContacts, gossip::Gossip},
     photos::Photos,
-    service::Service,
+    service::{Service, Stalling},
     ship::Ship,
     uplink::Uplink,
 };
@@ -150,6 +150,13 @@ impl Backend {
     pub(super) fn note_visitor(&self, address: std::net::IpAddr) {
         if let Some(service) = &self.hall {
             service.note_visitor(address);
+        }
+    }
+
+    /// Raises or ends the alarm about stalled connections.
+    pub(super) fn note_stalling(&self, stalling: Option<Stalling>) {
+        if let Some(service) = &self.hall {
+            service.note_stalling(stalling);
         }
     }
 

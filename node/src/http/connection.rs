@@ -6,16 +6,27 @@
 //! between answers, so most of 12,000 connections are parked at any moment. Parking loses no bytes that were already
 //! read, and the idle timeout keeps running.
 
-use std::{convert::Infallible, io, mem::MaybeUninit, net::SocketAddr, pin::Pin, sync::Arc, time::Duration};
+use std::{
+    convert::Infallible,
+    io,
+    mem::MaybeUninit,
+    net::SocketAddr,
+    pin::Pin,
+    sync::{Arc, atomic::Ordering},
+    time::Duration,
+};
 
-use axum::body::Bytes;
+use axum::{
+    body::{Body, Bytes, HttpBody},
+    response::Response,
+};
 use daemon::CancellationToken;
+use http_body_util::BodyExt;
 use hyper::{Request, body::Incoming, server::conn::http1};
 use hyper_util::rt::TokioIo;
 use tokio::{
     io::{AsyncRead, AsyncWrite, AsyncWriteExt, ReadBuf},
     net::TcpStream,
-    sync::Semaphore,
     time::Instant,
 };
 use tokio_rustls::{TlsAcceptor, server::TlsStream};
@@ -26,7 +37,8 @@ use super::{
     extract::PeerAddress,
     landing,
     routes::Routes,
-    stream::{Activity, Watched},
+    slots::Slot,
+    stream::{Activity, RequestBody, Watched},
 };
 
 /// The maximum size of a request's head: method, path and headers. A token takes 500 bytes of it.
@@ -36,10 +48,6 @@ const HEAD_BYTES_MAX: usize = 16 * 1024;
 /// larger one.
 const WAKING_BYTES: usize = 4096;
 
-/// A handshake may occupy its slot for the handshake timeout divided by this. So a client that queues behind stalled
-/// handshakes still gets a slot before its own timeout.
-const HANDSHAKE_SLOT_DIVISOR: u32 = 3;
-
 /// The timeout for shutting a connection down, or for taking its stream back from hyper.
 const SHUTDOWN_MAX: Duration = Duration::from_secs(1);
 
@@ -48,17 +56,9 @@ const CHECK_TICK_MS: u64 = 250;
 
 /// The client of a connection.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Peer {
+pub(super) struct Peer<'a> {
     pub(super) address: SocketAddr,
-    pub(super) capacity: Capacity,
-}
-
-/// Whether a connection is within the connection limit.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Capacity {
-    Available,
-    /// The connection is over the limit. Its first request gets a 503, and it is then closed.
-    Exhausted,
+    pub(super) slot: &'a Arc<Slot>,
 }
 
 /// The state that all connections share.
@@ -66,7 +66,6 @@ pub(super) struct ConnectionContext {
     routes: Routes,
     backend: Backend,
     settings: Settings,
-    handshakes: Semaphore,
     shutdown: CancellationToken,
     first_tick: Instant,
 }
@@ -120,19 +119,13 @@ impl ConnectionContext {
         Self {
             routes: Routes::new(backend.clone()),
             backend,
-            handshakes: Semaphore::new(settings.handshakes_max.max(1)),
             settings,
             shutdown,
             first_tick: Instant::now(),
         }
     }
 
-    pub(super) async fn connection(
-        self: Arc<Self>,
-        stream: TcpStream,
-        peer: Peer,
-        acceptor: Option<TlsAcceptor>,
-    ) {
+    pub(super) async fn connection(&self, stream: TcpStream, peer: Peer<'_>, acceptor: Option<TlsAcceptor>) {
         let Some(acceptor) = acceptor else {
             return self.requests(Box::new(stream), peer).await;
         };
@@ -146,11 +139,11 @@ impl ConnectionContext {
     }
 
     /// Performs the TLS handshake, or serves the landing page to a plain HTTP client. A silent client costs only a
-    /// socket and this task: the handshake slot and the TLS state are allocated after its first byte.
+    /// socket and this task: the TLS state is allocated after its first byte.
     async fn handshake(
         &self,
         stream: TcpStream,
-        Peer { address, .. }: Peer,
+        Peer { address, slot }: Peer<'_>,
         acceptor: TlsAcceptor,
     ) -> Option<Box<TlsStream<TcpStream>>> {
         let limit = Duration::from_secs(self.settings.handshake_seconds);
@@ -158,17 +151,17 @@ impl ConnectionContext {
             // TLS begins with the byte 22, and plain HTTP with the name of a method.
             let mut first = [0];
             stream.peek(&mut first).await?;
+            slot.is_handshaking.store(true, Ordering::Relaxed);
             if first[0].is_ascii_uppercase() {
                 Box::pin(landing::serve(&self.backend, stream)).await;
                 return Ok(None);
             }
-            let _place = self.handshakes.acquire().await.map_err(io::Error::other)?;
             let _counted = self.backend.metrics().handshake();
-            // Box the handshake's future, so that clients waiting for a slot do not hold its memory.
-            let accepted = Box::pin(acceptor.accept(stream));
-            tokio::time::timeout(limit / HANDSHAKE_SLOT_DIVISOR, accepted)
-                .await?
-                .map(|stream| Some(Box::new(stream)))
+            // Box the handshake's future, so that silent clients do not hold its memory.
+            let stream = Box::pin(acceptor.accept(stream)).await?;
+            slot.restart_wait();
+            slot.is_handshaking.store(false, Ordering::Relaxed);
+            Ok::<_, io::Error>(Some(Box::new(stream)))
         };
         let ended = tokio::select! {
             ended = tokio::time::timeout(limit, handshake) => ended,
@@ -183,7 +176,7 @@ impl ConnectionContext {
     }
 
     /// Alternates between serving and parking the connection until it ends.
-    async fn requests<S>(&self, stream: S, peer: Peer)
+    async fn requests<S>(&self, stream: S, peer: Peer<'_>)
     where
         S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
     {
@@ -202,20 +195,18 @@ impl ConnectionContext {
     }
 
     /// Serves requests until the connection is idle, and returns it for parking. Returns `None` if it has ended.
-    async fn serve<S>(&self, parked: Parked<S>, peer: Peer) -> Option<Parked<S>>
+    async fn serve<S>(&self, parked: Parked<S>, peer: Peer<'_>) -> Option<Parked<S>>
     where
         S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
     {
-        let (address, capacity) = (PeerAddress(peer.address.ip()), peer.capacity);
-        let activity = Arc::new(Activity::default());
+        let activity = Arc::new(Activity::new(Arc::clone(peer.slot)));
         let service = hyper::service::service_fn(|request: Request<Incoming>| {
             let activity = Arc::clone(&activity);
             async move {
                 let _answering = activity.answering();
-                Ok::<_, Infallible>(match capacity {
-                    Capacity::Available => self.routes.answer(address, request).await,
-                    Capacity::Exhausted => self.routes.reject(&request),
-                })
+                let request = request.map(|body| RequestBody::new(body, Arc::clone(peer.slot)));
+                let response = self.routes.answer(PeerAddress(peer.address.ip()), request).await;
+                Ok::<_, Infallible>(watch_streamed(response, peer.slot))
             }
         });
         let mut watch = Watch {
@@ -224,7 +215,6 @@ impl ConnectionContext {
         };
         let stream = Watched::new(parked.stream, parked.read, Arc::clone(&activity));
         let mut connection = http1::Builder::new()
-            .keep_alive(capacity == Capacity::Available)
             // Finish a request even if the client has hung up. Detecting that would cost an extra read and buffer for
             // each request.
             .half_close(true)
@@ -311,6 +301,20 @@ impl ConnectionContext {
     }
 }
 
+/// Counts a streamed reply as a transfer while it lasts, because it holds buffers of its own, such as the portal's reply.
+fn watch_streamed(response: Response, slot: &Arc<Slot>) -> Response {
+    if response.body().size_hint().exact().is_some() {
+        return response;
+    }
+    let transfer = slot.transfer();
+    response.map(|body| {
+        Body::new(body.map_frame(move |frame| {
+            let _held = &transfer;
+            frame
+        }))
+    })
+}
+
 /// Reads the next bytes from `stream`. The result is empty if the client has closed.
 async fn wake<S: AsyncRead + Unpin>(stream: &mut S) -> io::Result<Bytes> {
     std::future::poll_fn(|cx| {
@@ -323,7 +327,7 @@ async fn wake<S: AsyncRead + Unpin>(stream: &mut S) -> io::Result<Bytes> {
     .await
 }
 
-fn log_end(Peer { address, .. }: Peer, ended: hyper::Result<()>) {
+fn log_end(Peer { address, .. }: Peer<'_>, ended: hyper::Result<()>) {
     if let Err(error) = ended {
         tracing::debug!(%address, %error, "a connection broke off");
     }

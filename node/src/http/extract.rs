@@ -123,20 +123,27 @@ where
     T: DeserializeOwned,
     B: HttpBody<Data = Bytes> + Unpin,
 {
-    let bytes_max = backend.settings().body_bytes_max;
-    let mut reading = pin!(read_body(body, bytes_max));
-    let bytes = match futures::poll!(reading.as_mut()) {
-        // Most bodies arrive together with the head, and need no timer.
-        Poll::Ready(read) => read?,
-        Poll::Pending => {
-            let limit = Duration::from_secs(backend.settings().body_seconds);
-            let read = tokio::time::timeout(limit, reading).await;
-            read.map_err(|_| Problem::too_slow())??
-        }
-    };
+    let bytes = whole_body(body, backend).await?;
     // Treat an empty body as `{}`, because all of a form's fields may be optional.
     let json: &[u8] = if bytes.is_empty() { b"{}" } else { &bytes };
     serde_json::from_slice(json).map_err(Problem::bad_request)
+}
+
+/// Reads a body to its end, enforcing the size limit and the timeout.
+pub(super) async fn whole_body<B>(body: B, backend: &Backend) -> Result<Bytes, Problem>
+where
+    B: HttpBody<Data = Bytes> + Unpin,
+{
+    let mut reading = pin!(read_body(body, backend.settings().body_bytes_max));
+    match futures::poll!(reading.as_mut()) {
+        // Most bodies arrive together with the head, and need no timer.
+        Poll::Ready(read) => read,
+        Poll::Pending => {
+            let limit = Duration::from_secs(backend.settings().body_seconds);
+            let read = tokio::time::timeout(limit, reading).await;
+            read.map_err(|_| Problem::too_slow())?
+        }
+    }
 }
 
 /// Reads a body of at most `bytes_max` bytes. Most bodies arrive in one chunk, which is not copied.

@@ -163,9 +163,12 @@ async fn admit(State(backend): State<Backend>, request: Request, next: Next) -> 
     if cors::is_preflight(&request) {
         return cors::preflight(origin);
     }
-    let mut response = match backend.admission().enter(Priority::Other) {
-        Some(_place) => next.run(request).await,
-        None => Problem::too_busy().into_response(),
+    // The permit is given back at once, because these handlers wait for their clients' bodies.
+    let has_room = backend.admission().enter(Priority::Other).is_some();
+    let mut response = if has_room {
+        next.run(request).await
+    } else {
+        Problem::too_busy().into_response()
     };
     response
         .headers_mut()

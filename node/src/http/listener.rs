@@ -1,6 +1,6 @@
 //! The listeners: TLS for candidates, and plain HTTP for this machine only. Each connection runs in its own task
-//! ([`super::connection`]). This module limits the number of connections, and the time that they get to finish at
-//! shutdown.
+//! ([`super::connection`]). This module takes a slot for each ([`super::slots`]), and limits the time that they get to
+//! finish at shutdown.
 
 use std::{
     fs, io,
@@ -14,8 +14,8 @@ use daemon::{CancellationToken, Tasks};
 use link::https::{HttpsError, InUse, server_config};
 use tokio::{
     net::{TcpListener, TcpStream},
-    sync::Semaphore,
     task::JoinSet,
+    time::Instant,
 };
 use tokio_rustls::{TlsAcceptor, rustls::ServerConfig};
 use tokio_util::sync::DropGuard;
@@ -23,12 +23,10 @@ use tokio_util::sync::DropGuard;
 use super::{
     Settings,
     backend::Backend,
-    connection::{Capacity, ConnectionContext, Peer},
+    connection::{ConnectionContext, Peer},
+    slots::Slots,
 };
 use crate::identity::join::{HTTPS_CERTIFICATE_FILE, HTTPS_KEY_FILE};
-
-/// The most over-limit connections that are kept open to be sent a 503. Any more are closed without a response.
-const TURNED_AWAY_MAX: usize = 128;
 
 /// The pause after `accept` fails, for example because file descriptors have run out.
 const ACCEPT_RETRY: Duration = Duration::from_millis(50);
@@ -115,8 +113,7 @@ impl HttpServer {
         let drained = Arc::new(drained);
         let shutdown = tasks.shutdown_token();
         let door = Acceptor {
-            connections: Arc::new(Semaphore::new(self.settings.connections_max)),
-            turned_away: Arc::new(Semaphore::new(TURNED_AWAY_MAX)),
+            slots: Arc::new(Slots::new(&self.settings, backend.metrics().clone())),
             drain: Duration::from_secs(self.settings.drain_seconds),
             terms: Arc::new(ConnectionContext::new(
                 backend.clone(),
@@ -126,6 +123,9 @@ impl HttpServer {
             shutdown,
         };
         Arc::clone(backend.limiter()).start_eviction(tasks);
+        let alarmed = backend.clone();
+        let watch = Arc::clone(&door.slots).watch(move |stalling| alarmed.note_stalling(stalling));
+        tasks.spawn_endless("http-slots", watch);
         if let Some((listener, tls)) = self.https {
             if let Some(landing) = self.landing {
                 tasks.spawn("http-landing", door.clone().serve(landing, Some(tls.clone())));
@@ -173,8 +173,7 @@ fn tls_config(identity: &Path) -> Result<Arc<ServerConfig>, BindError> {
 #[derive(Clone)]
 struct Acceptor {
     terms: Arc<ConnectionContext>,
-    connections: Arc<Semaphore>,
-    turned_away: Arc<Semaphore>,
+    slots: Arc<Slots>,
     drain: Duration,
     shutdown: CancellationToken,
 }
@@ -215,21 +214,20 @@ impl Acceptor {
         address: SocketAddr,
         tls: Option<&InUse>,
     ) {
-        let (permit, capacity) = match Arc::clone(&self.connections).try_acquire_owned() {
-            Ok(permit) => (permit, Capacity::Available),
-            Err(_) => match Arc::clone(&self.turned_away).try_acquire_owned() {
-                Ok(permit) => (permit, Capacity::Exhausted),
-                // Close the connection. The client's retry may find a free slot.
-                Err(_) => return tracing::debug!(%address, "far too many connections: one is closed"),
-            },
+        let Some(ticket) = self.slots.take(address.ip(), Instant::now()) else {
+            return tracing::debug!(%address, "every connection is busy: a new one is closed");
         };
         let _ = stream.set_nodelay(true);
-        let peer = Peer { address, capacity };
         let acceptor = tls.map(|tls| TlsAcceptor::from(tls.now()));
-        let connection = Arc::clone(&self.terms).connection(stream, peer, acceptor);
+        let context = Arc::clone(&self.terms);
         connections.spawn(async move {
-            connection.await;
-            drop(permit);
+            let slot = &ticket.slot;
+            tokio::select! {
+                biased;
+                () = context.connection(stream, Peer { address, slot }, acceptor) => {}
+                () = slot.lost() => tracing::debug!(%address, "a slow connection is closed to make room"),
+            }
+            drop(ticket);
         });
     }
 }

@@ -23,6 +23,8 @@ pub struct HttpMetrics {
     save_seconds: Histogram,
     parked: Gauge,
     handshakes: Gauge,
+    pub(super) stalled: Gauge,
+    pub(super) dropped: Counter,
 }
 
 /// Decrements a gauge when dropped.
@@ -54,6 +56,14 @@ impl HttpMetrics {
                 "Connections that rest between two requests",
             ),
             handshakes: metrics.gauge("http_handshakes", "TLS handshakes that are under way"),
+            stalled: metrics.gauge(
+                "http_connections_stalled",
+                "Connections whose handshake or body has lasted longer than 3 s",
+            ),
+            dropped: metrics.counter(
+                "http_connections_dropped",
+                "Slow or idle connections that were closed to make room",
+            ),
         }
     }
 

@@ -19,8 +19,8 @@ use tokio::{sync::Semaphore, time::timeout};
 use super::{backend::Backend, extract::PeerAddress};
 use crate::attempts::restart_blockers;
 
-/// The maximum number of concurrent proxied requests. Further requests get a 503. Proxied requests do not count against
-/// the exam's admission limit.
+/// The most requests that wait for the portal at once. Further requests get a 503. Proxied requests do not count
+/// against the exam's admission limit.
 const REQUESTS_MAX: usize = 256;
 const SILENCE_MAX: Duration = Duration::from_secs(30);
 /// The only request headers that are forwarded to the portal.
@@ -36,7 +36,7 @@ const HEADERS: [&str; 6] = [
 struct Proxy {
     client: Client,
     address: SocketAddr,
-    places: Arc<Semaphore>,
+    places: Semaphore,
 }
 
 /// Returns the proxy's routes, or `None` if no portal is configured.
@@ -55,7 +55,7 @@ pub(super) fn router(backend: &Backend) -> Option<Router<Backend>> {
     let proxy = Arc::new(Proxy {
         client,
         address,
-        places: Arc::new(Semaphore::new(REQUESTS_MAX)),
+        places: Semaphore::new(REQUESTS_MAX),
     });
     let handler = any(
         move |State(backend): State<Backend>, request: Request| async move {
@@ -88,11 +88,6 @@ impl Proxy {
     }
 
     async fn forward(&self, backend: &Backend, request: Request) -> Result<Response, StatusCode> {
-        let place = self
-            .places
-            .clone()
-            .try_acquire_owned()
-            .or(Err(StatusCode::SERVICE_UNAVAILABLE))?;
         let ((head, body), settings) = (request.into_parts(), backend.settings());
         let mut url = target(self.address, &head.uri).ok_or(StatusCode::NOT_FOUND)?;
         if is_sitting_running(backend) {
@@ -110,6 +105,11 @@ impl Proxy {
             .await
             .or(Err(StatusCode::REQUEST_TIMEOUT))?
             .or(Err(StatusCode::PAYLOAD_TOO_LARGE))?;
+        // The permit covers only the wait for the portal, so a client that sends or reads slowly holds none.
+        let _permit = self
+            .places
+            .try_acquire()
+            .or(Err(StatusCode::SERVICE_UNAVAILABLE))?;
         let passed = head
             .headers
             .iter()
@@ -127,8 +127,8 @@ impl Proxy {
         let reply = sent.await.or(Err(StatusCode::BAD_GATEWAY))?;
         let (status, mut headers) = (reply.status(), reply.headers().clone());
         headers.remove(header::CONNECTION);
-        let chunks = futures::stream::try_unfold((reply, place), |(mut reply, place)| async move {
-            Ok::<_, reqwest::Error>(reply.chunk().await?.map(|chunk| (chunk, (reply, place))))
+        let chunks = futures::stream::try_unfold(reply, |mut reply| async move {
+            Ok::<_, reqwest::Error>(reply.chunk().await?.map(|chunk| (chunk, reply)))
         });
         Ok((status, headers, Body::from_stream(chunks)).into_response())
     }

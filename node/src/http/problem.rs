@@ -174,19 +174,6 @@ impl Problem {
         Self::from(AppendError::Busy)
     }
 
-    /// Returns the 503 for a connection beyond the node's connection limit.
-    pub fn too_many_connections() -> Self {
-        let detail =
-            "more devices are connected to this exam server than it can serve; use another exam server";
-        Self::new(
-            "busy",
-            "This exam server is busy",
-            StatusCode::SERVICE_UNAVAILABLE,
-            detail,
-        )
-        .retry_after(busy_retry())
-    }
-
     /// Returns the 403 for a candidate who is not on this node's lists.
     pub fn not_registered() -> Self {
         let detail = "this candidate is not registered here; use an exam server of the exam centre that their admit card names";

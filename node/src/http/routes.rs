@@ -17,7 +17,8 @@ use axum::{
     routing::get,
 };
 use daemon::drain::drain_body;
-use hyper::body::{Body as _, Incoming};
+use http_body_util::Full;
+use hyper::body::Body as _;
 use tower::ServiceExt;
 
 use super::{
@@ -25,7 +26,7 @@ use super::{
     api, asked,
     backend::Backend,
     cors,
-    extract::PeerAddress,
+    extract::{PeerAddress, whole_body},
     hall, handlers,
     headers::{Kind, guard},
     metrics::{self, SAVE_ROUTE},
@@ -33,6 +34,7 @@ use super::{
     page::{self, Page},
     portal, probe,
     problem::Problem,
+    stream::RequestBody,
 };
 
 /// The pages show no time that is older than this.
@@ -59,13 +61,13 @@ impl Routes {
     }
 
     /// Handles one request, adds the default headers and records its metrics.
-    pub(super) async fn answer(&self, peer: PeerAddress, request: Request<Incoming>) -> Response {
+    pub(super) async fn answer(&self, peer: PeerAddress, request: Request<RequestBody>) -> Response {
         let began = tokio::time::Instant::now();
         let kind = kind_of(&request);
         let asked = asked::of(request.uri());
         let mut response = match kind {
             Kind::Save | Kind::Api => self.api(peer, request, kind).await,
-            Kind::Page => self.routed(peer, request).await,
+            Kind::Page => self.routed(peer, request.map(Body::new)).await,
         };
         guard(response.headers_mut(), kind);
         asked::name(response.headers_mut(), asked);
@@ -86,35 +88,17 @@ impl Routes {
         response
     }
 
-    /// Builds the 503 for a request on a connection that is over the connection limit.
-    pub(super) fn reject(&self, request: &Request<Incoming>) -> Response {
-        let mut response = other_nodes::refuse(&self.backend, Problem::too_many_connections());
-        cors::mark(&mut response, cors::allowed(&self.backend, request));
-        response
-    }
-
-    async fn api(&self, peer: PeerAddress, request: Request<Incoming>, kind: Kind) -> Response {
+    async fn api(&self, peer: PeerAddress, request: Request<RequestBody>, kind: Kind) -> Response {
         let origin = cors::allowed(&self.backend, &request);
         if cors::is_preflight(&request) {
             return cors::preflight(origin);
         }
         let is_save = kind == Kind::Save;
-        let priority = if is_save { Priority::Exam } else { Priority::Other };
         let answered = if self.is_too_large(&request) {
             // Box the future, so that it does not enlarge the future of every other request.
             Err(Box::pin(self.too_large(request)).await)
         } else {
-            match self.backend.admission().enter(priority) {
-                None => Err(Problem::too_busy()),
-                Some(_place) if is_save => handlers::responses::save(&self.backend, request).await,
-                Some(_place) => {
-                    let mut response = self.routed(peer, request).await;
-                    response
-                        .extensions_mut()
-                        .remove::<Problem>()
-                        .map_or(Ok(response), Err)
-                }
-            }
+            self.admitted(peer, request, kind).await
         };
         let mut response = answered.unwrap_or_else(|problem| other_nodes::refuse(&self.backend, problem));
         // A save's reply is never cached, so it needs no `Vary` header.
@@ -124,21 +108,45 @@ impl Routes {
         response
     }
 
-    fn is_too_large(&self, request: &Request<Incoming>) -> bool {
+    /// Waits for the whole body, and only then takes an admission slot and calls the handler.
+    async fn admitted(
+        &self,
+        peer: PeerAddress,
+        request: Request<RequestBody>,
+        kind: Kind,
+    ) -> Result<Response, Problem> {
+        let (head, body) = request.into_parts();
+        let body = Full::new(whole_body(body, &self.backend).await?);
+        let request = Request::from_parts(head, body);
+        let is_save = kind == Kind::Save;
+        let priority = if is_save { Priority::Exam } else { Priority::Other };
+        let _permit = self
+            .backend
+            .admission()
+            .enter(priority)
+            .ok_or_else(Problem::too_busy)?;
+        if is_save {
+            return handlers::responses::save(&self.backend, request).await;
+        }
+        let mut response = self.routed(peer, request.map(Body::new)).await;
+        let problem = response.extensions_mut().remove::<Problem>();
+        problem.map_or(Ok(response), Err)
+    }
+
+    fn is_too_large(&self, request: &Request<RequestBody>) -> bool {
         request.body().size_hint().lower() > self.backend.settings().body_bytes_max as u64
     }
 
     /// Drains an oversized body, so that its sender can read the error. This uses no admission slot. A client that sent
     /// `Expect` gets the error at once.
-    async fn too_large(&self, request: Request<Incoming>) -> Problem {
+    async fn too_large(&self, request: Request<RequestBody>) -> Problem {
         if !request.headers().contains_key(header::EXPECT) {
             drain_body(request.into_body()).await;
         }
         Problem::too_large(self.backend.settings().body_bytes_max)
     }
 
-    async fn routed(&self, peer: PeerAddress, request: Request<Incoming>) -> Response {
-        let mut request = request.map(Body::new);
+    async fn routed(&self, peer: PeerAddress, mut request: Request<Body>) -> Response {
         request.extensions_mut().insert(peer);
         // Box the future, so that it does not enlarge the future of a connection that only saves.
         let answered = Box::pin(self.table.clone().oneshot(request));

@@ -1,6 +1,6 @@
 //! A wrapper around a connection's stream while hyper serves it. It records write activity, so that
 //! [`super::connection`] can tell an idle connection from a busy one. It also replays the bytes that were read while
-//! the connection was parked, that is, idle and detached from hyper.
+//! the connection was parked, that is, idle and detached from hyper. [`RequestBody`] records a wait for a body.
 
 use std::{
     io::{self, IoSlice},
@@ -12,18 +12,20 @@ use std::{
     task::{Context, Poll},
 };
 
-use axum::body::Bytes;
+use axum::body::{Bytes, HttpBody};
+use hyper::body::{Frame, Incoming, SizeHint};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
+use super::slots::{Slot, Transfer};
+
 /// A connection's recent activity. Only the connection's own task accesses it, so relaxed ordering is enough.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub(super) struct Activity {
     /// Whether anything, such as a response, was written since the last call of [`Self::take`].
     has_written: AtomicBool,
     /// Whether the last write is pending because the client is not reading.
     is_blocked: AtomicBool,
-    /// Whether a handler is working on a request.
-    is_answering: AtomicBool,
+    slot: Arc<Slot>,
 }
 
 /// A stream that records its [`Activity`], and first yields the bytes in `before`.
@@ -34,18 +36,34 @@ pub(super) struct Watched<S> {
     activity: Arc<Activity>,
 }
 
+/// A request's body, which marks its connection as waiting from the first byte that is late until it is dropped.
+#[derive(Debug)]
+pub(super) struct RequestBody {
+    body: Incoming,
+    slot: Arc<Slot>,
+    transfer: Option<Transfer>,
+}
+
 // === impl Activity ===
 
 impl Activity {
+    pub(super) fn new(slot: Arc<Slot>) -> Self {
+        Self {
+            has_written: AtomicBool::default(),
+            is_blocked: AtomicBool::default(),
+            slot,
+        }
+    }
+
     /// Marks a request as being handled until the guard is dropped.
     pub(super) fn answering(&self) -> Answering<'_> {
-        self.is_answering.store(true, Ordering::Relaxed);
+        self.slot.is_answering.store(true, Ordering::Relaxed);
         Answering(self)
     }
 
     /// Returns whether anything was written since the last call, or a request is being handled. Resets `has_written`.
     pub(super) fn take(&self) -> bool {
-        self.has_written.swap(false, Ordering::Relaxed) || self.is_answering.load(Ordering::Relaxed)
+        self.has_written.swap(false, Ordering::Relaxed) || self.slot.is_answering.load(Ordering::Relaxed)
     }
 
     /// Returns whether a response is stuck because the client is not reading.
@@ -59,7 +77,40 @@ pub(super) struct Answering<'a>(&'a Activity);
 
 impl Drop for Answering<'_> {
     fn drop(&mut self) {
-        self.0.is_answering.store(false, Ordering::Relaxed);
+        self.0.slot.is_answering.store(false, Ordering::Relaxed);
+    }
+}
+
+// === impl RequestBody ===
+
+impl RequestBody {
+    pub(super) fn new(body: Incoming, slot: Arc<Slot>) -> Self {
+        let transfer = None;
+        Self { body, slot, transfer }
+    }
+}
+
+impl HttpBody for RequestBody {
+    type Data = Bytes;
+    type Error = hyper::Error;
+
+    fn poll_frame(
+        mut self: Pin<&mut Self>,
+        cx: &mut Context<'_>,
+    ) -> Poll<Option<Result<Frame<Bytes>, hyper::Error>>> {
+        let polled = Pin::new(&mut self.body).poll_frame(cx);
+        if polled.is_pending() && self.transfer.is_none() {
+            self.transfer = Some(self.slot.transfer());
+        }
+        polled
+    }
+
+    fn is_end_stream(&self) -> bool {
+        self.body.is_end_stream()
+    }
+
+    fn size_hint(&self) -> SizeHint {
+        self.body.size_hint()
     }
 }
 
@@ -83,6 +134,7 @@ impl<S> Watched<S> {
     fn wrote(&self, polled: Poll<io::Result<usize>>) -> Poll<io::Result<usize>> {
         if polled.is_ready() {
             self.activity.has_written.store(true, Ordering::Relaxed);
+            self.activity.slot.restart_wait();
         }
         self.note_blocked(polled)
     }
@@ -146,13 +198,18 @@ mod tests {
 
     use super::*;
 
+    fn activity() -> Arc<Activity> {
+        let slot = Slot::new([127, 0, 0, 1].into(), tokio::time::Instant::now());
+        Arc::new(Activity::new(Arc::new(slot)))
+    }
+
     #[tokio::test]
     async fn what_was_read_before_comes_first_in_pieces_of_any_size() {
         let (mut client, server) = tokio::io::duplex(64);
         client.write_all(b"efg").await.unwrap();
         client.shutdown().await.unwrap();
         let before = Bytes::from_static(b"abcd");
-        let mut watched = Watched::new(server, before, Arc::default());
+        let mut watched = Watched::new(server, before, activity());
         let mut three = [0; 3];
         watched.read_exact(&mut three).await.unwrap();
         assert_eq!(&three, b"abc");
@@ -164,7 +221,7 @@ mod tests {
     #[tokio::test]
     async fn an_answer_that_the_client_does_not_take_stands() {
         let (mut client, server) = tokio::io::duplex(4);
-        let activity = Arc::new(Activity::default());
+        let activity = activity();
         let mut watched = Watched::new(server, Bytes::new(), Arc::clone(&activity));
         assert!(!activity.take());
         watched.write_all(b"1234").await.unwrap();

@@ -13,7 +13,7 @@ use protocol::{
     time::Instant,
     wire::{
         centre::{HEALTH_SITTINGS_MAX, Health},
-        checkup::Checkup,
+        checkup::{Checkup, STALLING_FAULT},
         preparation::{CLOCK_OFF_MS_MAX, DrillOutcome, Preparation},
     },
 };
@@ -152,7 +152,8 @@ impl Service {
     /// restart does not clear a fault there.
     pub fn checkup(&self, drill: Option<(Instant, Hash)>) -> Option<Checkup> {
         let known = self.shared.faults.lock().unwrap_or_else(PoisonError::into_inner);
-        let faults = known.clone()?;
+        let stalling = self.stalling().map(|_| STALLING_FAULT.to_owned());
+        let faults = stalling.into_iter().chain(known.clone()?).collect();
         Some(Checkup { faults, drill }.bounded())
     }
 

@@ -1,5 +1,7 @@
 //! The JSON of `/status`. `pariksha-node status` parses it with the same types.
 
+use std::{fmt, net::IpAddr, sync::PoisonError};
+
 use protocol::{
     hash::Hash,
     ids::{DistrictId, LogId, NodeId, Revision, Sequence},
@@ -43,6 +45,9 @@ pub struct Report {
     pub clock: Clock,
     #[serde(default)]
     pub certificates: Certificates,
+    /// Present while many connections stall, or nearly all are taken.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stalling: Option<Stalling>,
     pub ready: bool,
     pub reasons: Vec<String>,
     /// The kind of each of `reasons`, in the same order. Empty from nodes up to version 0.5.0.
@@ -179,7 +184,46 @@ pub struct Certificates {
     pub alarm: Option<String>,
 }
 
+/// The alarm that clients hold many connections without using them.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Stalling {
+    /// The number of stalled connections, or of all connections if nearly all are taken.
+    pub connections: usize,
+    /// The IPv4 address or IPv6 /64 that has the most of `connections`.
+    pub address: IpAddr,
+    pub from_address: usize,
+}
+
+impl fmt::Display for Stalling {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (all, most, address) = (self.connections, self.from_address, self.address);
+        let prefix = if address.is_ipv6() { "/64" } else { "" };
+        write!(
+            f,
+            "{all} connections are stalled or idle, {most} of them from {address}{prefix}. This exam server goes on, and closes the \
+             slowest when it needs room. If candidates use that address, check their network. Otherwise block it in the firewall"
+        )
+    }
+}
+
 impl Service {
+    /// Raises the alarm about stalled connections, or ends it with `None`.
+    pub fn note_stalling(&self, stalling: Option<Stalling>) {
+        *self
+            .shared
+            .stalling
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner) = stalling;
+    }
+
+    pub(super) fn stalling(&self) -> Option<Stalling> {
+        *self
+            .shared
+            .stalling
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+    }
+
     pub fn status(&self) -> Report {
         let deps = self.deps();
         let catalogue = deps.feed.catalogue();
@@ -247,6 +291,7 @@ impl Service {
             feed: feed(deps),
             clock: clock(&deps.time),
             certificates: self.certificates(),
+            stalling: self.stalling(),
             ready: reasons.is_empty(),
             reasons,
             reason_kinds,

@@ -7,8 +7,9 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
 use socket2::{Domain, Socket, Type};
 use tokio::net::TcpListener;
 
-/// The listen backlog, the same as std and tokio use.
-const BACKLOG: i32 = 128;
+/// The length of the kernel's accept queue. Thousands of connections can arrive within a second, and one that finds the
+/// queue full tries again only a second later.
+const BACKLOG: i32 = 4096;
 
 /// The UDP receive buffer, for datagrams that arrive while the process is busy. Linux grants at most
 /// `net.core.rmem_max`. With the usual 208 KiB, coordinators with 568 links each dropped thousands of datagrams,

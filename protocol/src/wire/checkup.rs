@@ -11,6 +11,11 @@ pub const FAULTS_MAX: usize = 8;
 /// The maximum length of one fault's text.
 pub const FAULT_BYTES_MAX: usize = 300;
 
+/// The fault of a node at which many connections stall. The centre raises an alarm for it. It is a fixed text and not a
+/// field, because coordinators of different versions exchange a [`Checkup`] in one encoding.
+pub const STALLING_FAULT: &str =
+    "Many connections are stalled or idle, and `pariksha-node status` names their address";
+
 /// The result of a node's checkup, sent as [`super::centre::Up::Checkup`]. The default means no faults and no drill.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Checkup {
@@ -22,6 +27,11 @@ pub struct Checkup {
 }
 
 impl Checkup {
+    /// Returns whether the node reports [`STALLING_FAULT`].
+    pub fn has_stalled_connections(&self) -> bool {
+        self.faults.iter().any(|fault| fault == STALLING_FAULT)
+    }
+
     /// Truncates the faults to their limits, and removes control characters.
     #[must_use]
     pub fn bounded(mut self) -> Self {

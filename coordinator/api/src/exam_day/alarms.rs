@@ -334,6 +334,8 @@ pub enum AlarmKind {
     },
     /// Somebody started a copy of a node's machine.
     NodeRunsTwice,
+    /// Clients hold many of a node's connections without using them. The node closes the slowest, and goes on serving.
+    ConnectionsStalled,
     /// Only in the overview: a district's own nodes are cut off or lag, and a sitting there is open or opens within 30
     /// minutes.
     DistrictNotKnown,
@@ -482,6 +484,7 @@ impl AlarmKind {
             | Self::NodeSilent { .. }
             | Self::Unreplicated { .. }
             | Self::NodeRunsTwice
+            | Self::ConnectionsStalled
             | Self::DistrictNotKnown
             | Self::NodeNotReady { .. }
             | Self::OtherMaximum(_)

@@ -30,9 +30,6 @@ use super::{
     reply::Reply,
 };
 
-/// The length of the kernel's accept queue. Thousands of connections arrive in the first second after a result goes
-/// live.
-const BACKLOG: i32 = 4096;
 const HEADER_BYTES_MAX: usize = 32 * 1024;
 /// The TCP user timeout: the kernel closes a connection whose client accepts no data for this long.
 const WRITE_WITHIN: Duration = Duration::from_secs(30);
@@ -80,7 +77,6 @@ impl Listener {
     pub(crate) fn bind(address: SocketAddr, tls: Option<InUse>, idle: Duration) -> io::Result<Self> {
         let socket = link::socket::listen(address)?;
         let options = SockRef::from(&socket);
-        options.listen(BACKLOG)?;
         // Accepted sockets inherit both of these options.
         options.set_tcp_nodelay(true)?;
         if let Err(error) = options.set_tcp_user_timeout(Some(WRITE_WITHIN)) {

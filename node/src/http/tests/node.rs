@@ -77,6 +77,7 @@ pub(super) struct Node {
     pub(super) feed: Feed,
     pub(super) attempts: Attempts,
     pub(super) metrics: Metrics,
+    pub(super) backend: Backend,
     ship: Ship,
     time: DistrictTime,
     on_disk: LogsOnDisk,
@@ -165,6 +166,7 @@ impl Node {
             feed,
             attempts,
             metrics,
+            backend,
             ship,
             time,
             on_disk,
@@ -247,8 +249,13 @@ impl Node {
     }
 
     pub(super) async fn stop(self) {
-        let Self { tasks, client, .. } = self;
-        drop(client);
+        let Self {
+            tasks,
+            client,
+            backend,
+            ..
+        } = self;
+        drop((client, backend));
         let outcome = tasks.stop(GRACE).await;
         assert!(outcome.is_clean(), "{outcome:?}");
     }

@@ -32,6 +32,7 @@ impl Alarm {
             Kind::WebCertificateEnds { .. } => ". Renew it: `parikshactl web renew`".into(),
             Kind::UpgradeUnfinished => ": `parikshactl upgrade finish` says what holds it up".into(),
             Kind::TooFewCoordinators { .. } => ". Add the next: `parikshactl coordinator invite`".into(),
+            Kind::ConnectionsStalled => ". `pariksha-node status` there names their address: have it blocked, unless candidates use it".into(),
             Kind::Unreplicated { .. } => ". Have the district give `pariksha-node doctor` on both".into(),
             Kind::SittingNotDelivered { .. } => {
                 let district = if place.contains(' ') { format!("\"{place}\"") } else { place };

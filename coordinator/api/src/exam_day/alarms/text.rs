@@ -88,6 +88,7 @@ impl Alarm {
             Kind::Unreplicated { nodes } => format!("{place}: no other exam server confirms the answers of {}, so each is on one disk until the main server has it. The exam servers reach the main server but not each other, or a disk is slow or full", nodes.join(" and ")),
             Kind::SittingNotDelivered { more: 0 } => format!("{place} is cut off, and has not confirmed that it has sitting {sitting} `{title}` with its paper"),
             Kind::SittingNotDelivered { more } => format!("{place} is cut off, and has not confirmed that it has sitting {sitting} `{title}` with its paper, nor {more} more"),
+            Kind::ConnectionsStalled => format!("{place}: many connections are stalled or idle. Somebody may be trying to block it, or the candidates' network is failing. It goes on, and closes the slowest when it needs room"),
             Kind::NodeRunsTwice => format!("{place} runs twice: somebody started a copy of its machine. The answers of both count"),
             Kind::NoNode { expected } => format!("{place} has no exam server of its own, so {expected} cannot begin `{title}`"),
             Kind::DistrictNotKnown => format!("{place} is cut off or lags, and sits `{title}`"),
@@ -147,6 +148,7 @@ impl Alarm {
             Kind::SittingNotDelivered { .. } => ". Mend the line, or send the district a bundle. The main server cannot see an import: this alarm stays until the district is heard or the sitting ends",
             Kind::AnswersOutstanding { .. } => super::venues::VenueCause::AnswersOutstanding.remedy(),
             Kind::Venues { cause, .. } => cause.remedy(),
+            Kind::ConnectionsStalled => ". The exam server's status names their address: have it blocked there, unless candidates use it",
             Kind::NodeRunsTwice => ". Stop the copy when nobody sits there, and join that machine under a name of its own",
         }
     }

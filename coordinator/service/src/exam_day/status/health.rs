@@ -1,9 +1,9 @@
-//! Alarms derived from nodes' health reports: answers that are stored on only one disk, and sites that were cut off
-//! before they received a sitting.
+//! Alarms derived from nodes' health reports: answers that are stored on only one disk, stalled connections, and sites
+//! that were cut off before they received a sitting.
 
 use std::collections::BTreeMap;
 
-use cluster::sessions::{NodeHealth, latest_health, visitors::Visitors};
+use cluster::sessions::{NodeCheckup, NodeHealth, latest_checkups, latest_health, visitors::Visitors};
 use ops_api::{Alarm, AlarmKind, NodeStatus, Wan};
 use protocol::{ids::NodeId, time::Instant};
 use state::State;
@@ -19,19 +19,26 @@ const UNREPLICATED_AFTER_MS: i64 = 10_000;
 /// because a venue's nodes are often off until shortly before an exam.
 const VENUE_NEEDS_PAPER_WITHIN_MS: i64 = 24 * 3_600_000;
 
-/// The latest health report of each node, from whichever coordinator received it.
-pub(super) struct HealthReports(BTreeMap<NodeId, NodeHealth>);
+/// The latest health report and checkup of each node, from whichever coordinator received it.
+pub(super) struct HealthReports {
+    health: BTreeMap<NodeId, NodeHealth>,
+    checkups: BTreeMap<NodeId, NodeCheckup>,
+}
 
 impl HealthReports {
     pub(super) async fn of(service: &Service) -> Self {
-        let others = service.centre.health_at_others().await;
-        Self(latest_health(others.into_iter().chain(service.gateway.health())))
+        let centre = &service.centre;
+        let (health, checkups) = tokio::join!(centre.health_at_others(), centre.checkups_at_others());
+        Self {
+            health: latest_health(health.into_iter().chain(service.gateway.health())),
+            checkups: latest_checkups(checkups.into_iter().chain(service.gateway.checkups())),
+        }
     }
 
     /// Sets `node.replicated`, `node.slow_line` and `node.missing_sittings` from the node's health report.
     pub(super) fn fill_in(&self, state: &State, site: &SiteStatus, node: &mut NodeStatus, now: Instant) {
         let health = self
-            .0
+            .health
             .get(&NodeId(node.id))
             .and_then(|report| report.health.as_ref());
         let present = health.filter(|_| node.wan == Wan::Connected);
@@ -54,6 +61,17 @@ impl HealthReports {
         self.unreplicated(site, now)
             .into_iter()
             .chain(undelivered_sitting(site, now))
+            .chain(self.stalled_connections(site))
+    }
+
+    fn stalled_connections(&self, site: &SiteStatus) -> impl Iterator<Item = Alarm> {
+        site.connected().filter_map(move |node| {
+            let checkup = self.checkups.get(&NodeId(node.id))?.checkup.as_ref()?;
+            let place = || site.place.clone().with_node(node.id, &node.name);
+            checkup
+                .has_stalled_connections()
+                .then(|| Alarm::new(AlarmKind::ConnectionsStalled, place()))
+        })
     }
 
     /// Returns an alarm if connected nodes are not copying their answers to a peer. If only one node is connected, the
@@ -62,7 +80,7 @@ impl HealthReports {
         let (nodes, since): (Vec<String>, Vec<Instant>) = site
             .connected()
             .filter(|node| node.replicated == Some(false))
-            .filter_map(|node| Some((node.name.clone(), self.0.get(&NodeId(node.id))?.since)))
+            .filter_map(|node| Some((node.name.clone(), self.health.get(&NodeId(node.id))?.since)))
             .filter(|(_, since)| now.since_ms(*since) >= UNREPLICATED_AFTER_MS)
             .unzip();
         let since = since.into_iter().min()?;

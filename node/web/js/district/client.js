@@ -129,11 +129,11 @@ export class Client {
    * A JSON request under /api/v1; gives the JSON of the answer or throws a Problem.
    * @param {"GET" | "POST"} method
    * @param {string} path
-   * @param {{token?: string, body?: unknown}} [sent]
+   * @param {{token?: string, body?: unknown, limitMs?: number}} [sent]
    * @returns {Promise<any>}
    */
-  async json(method, path, { token, body } = {}) {
-    const response = await this.#fetch(method, `/api/v1/${path}`, { token, body, limitMs: SILENCE_MS });
+  async json(method, path, { token, body, limitMs = SILENCE_MS } = {}) {
+    const response = await this.#fetch(method, `/api/v1/${path}`, { token, body, limitMs });
     return response.body;
   }
 

@@ -9,6 +9,8 @@ import { wait } from "../waiting.js";
 /** The page asks every second this many times. Then it says that the total is late, and waits a second longer each time. */
 const QUICK_TRIES = 15;
 const PAUSE_MAX_MS = 30_000;
+/** A node waits up to 4 s for the main server before it replies, which is no lost connection. */
+const REPLY_MS = 8_000;
 
 /**
  * The milliseconds between a request and the next.
@@ -40,14 +42,15 @@ export function totalView({ say, attempt, fault }) {
   const ask = async () => {
     for (let tries = 1; ; tries += 1) {
       /** @type {Total | null} */
-      const total = await client.json("GET", "attempt/total", { token: tokenOf(record) }).catch((problem) => {
+      const total = await client.json("GET", "attempt/total", { token: tokenOf(record), limitMs: REPLY_MS }).catch((problem) => {
         client.moveOn(problem);
-        return ["retry", "other-node"].includes(reaction(problem)) ? null : record.total ?? { state: "none" };
+        return ["retry", "other-node"].includes(reaction(problem)) ? null : { state: "none" };
       });
       if (!element.isConnected) return undefined;
       if (total && total.state !== "waiting") {
-        record.total = total;
-        draw(total);
+        // No node stores a total, so one that she has seen stays.
+        if (total.state === "ready" || !record.total) record.total = total;
+        draw(record.total);
         return attempt.keep();
       }
       draw(record.total ?? { state: "waiting" }, tries > QUICK_TRIES);

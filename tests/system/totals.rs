@@ -43,7 +43,7 @@ struct Test {
 async fn a_total_follows_the_own_hand_in_and_is_what_counts() -> Result<()> {
     let test = Test::open().await?;
     let cluster = &test.cluster;
-    let (mut asha, mut ravi) = (test.begin(0).await?, test.begin(1).await?);
+    let (mut asha, mut ravi) = (test.begin(0).await?, test.begin_and_move(1).await?);
     assert_eq!(ask(&asha).await?["state"], "waiting");
 
     let began = tokio::time::Instant::now();
@@ -108,7 +108,7 @@ impl Test {
             cluster.file("unit.csv", &exam.csv)?,
         );
         let create = format!(
-            "test create --name test-unit --title Unit --names {names} --file {paper} --opens now --district mumbai --unsupervised"
+            "test create --name test-unit --title Unit --names {names} --file {paper} --opens now --district mumbai --unsupervised --open-days 14"
         );
         as_examiner(&cluster, &create, "").await?;
         let slips = as_examiner(&cluster, "test slips test-unit", "").await?;
@@ -143,6 +143,25 @@ impl Test {
         client.sign_in_with_retry(crowd::RETRY_LIMIT).await?;
         client.start_with_retry(self.sitting, crowd::RETRY_LIMIT).await?;
         client.save(&[choice(1, 1, RIGHT)]).await?;
+        Ok(client)
+    }
+
+    /// Like [`Self::begin`], but answers on a second device. That needs no invigilator, and the examiner can see it.
+    async fn begin_and_move(&self, person: usize) -> Result<Client> {
+        let mut first = crowd::client(self.url(0), &self.sign_ins[person])?;
+        first.sign_in_with_retry(crowd::RETRY_LIMIT).await?;
+        first.start_with_retry(self.sitting, crowd::RETRY_LIMIT).await?;
+        let mut client = crowd::client(self.url(0), &self.sign_ins[person])?;
+        client.sign_in_with_retry(crowd::RETRY_LIMIT).await?;
+        client.take_over(self.sitting).await?;
+        client.save(&[choice(1, 1, RIGHT)]).await?;
+        let show = format!("candidate show {}", client.memory.candidate);
+        until("the examiner sees both devices", async || {
+            let shown = as_examiner(&self.cluster, &show, "").await?.to_string();
+            ensure!(shown.contains(r#""devices":2"#), "{shown}");
+            Ok(())
+        })
+        .await?;
         Ok(client)
     }
 

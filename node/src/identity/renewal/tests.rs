@@ -161,6 +161,17 @@ fn browsers_see_a_new_certificate_only_while_no_sitting_is_near() {
     assert!(may(-1, 260), "it is over");
     assert!(!may(2, 260) && !may(0, 260));
     assert!(may(2, 13), "the old one would end soon");
+
+    let mut window = with_sitting_in(0);
+    for sitting in window.sittings.values_mut() {
+        sitting.batch = protocol::exam::batch_of("test-a");
+    }
+    let notice = protocol::feed::TestNotice::new(true, true, None).unsupervised();
+    window.tests.insert(protocol::exam::ExamId::of("test-a"), notice);
+    assert!(
+        may_change(&window, &table, now, 260 * DAY_MS),
+        "it is unsupervised"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -1,6 +1,8 @@
 //! Retention over real directories, with a clock that the test moves: logs end with their day, leave the disk when the rule
 //! lets them, and do not come back.
 
+mod unsupervised;
+
 use std::{
     collections::BTreeMap,
     path::Path,

@@ -18,6 +18,7 @@ mod samples;
 mod scope;
 mod targets;
 mod twins;
+mod unsupervised;
 mod wall;
 
 use protocol::{exam::ExamId, ids::DistrictId};

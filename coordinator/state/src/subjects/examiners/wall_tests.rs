@@ -1,6 +1,7 @@
 //! What the wall lets through, tried with the commands themselves.
 
 mod people;
+mod unsupervised;
 
 use exams::Patch;
 use protocol::{

@@ -1,5 +1,7 @@
 //! Two examiners' tests at the school, whose own sittings are tomorrow.
 
+mod unsupervised;
+
 use bytes::Bytes;
 use protocol::{
     exam::{EntrantsPage, ExamId, batch_of},

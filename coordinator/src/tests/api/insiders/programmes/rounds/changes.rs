@@ -45,6 +45,47 @@ impl Board {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_unsupervised_round_needs_no_slots_takes_newcomers_and_passes_its_window_on() {
+    let board = Board::with_programme().await;
+    board.give_list(LIST).await;
+    let two_days = json!({ "unsupervised": true, "days": [day(1), day(2)] });
+    refused(board.plan_from_file(two_days, PAPER).await, "only its first day");
+    let slots = json!([{ "name": "Open", "time": "now" }]);
+    let round = json!({ "unsupervised": true, "open_days": 14, "slots": slots });
+    board.plan_from_file(round, PAPER).await.unwrap();
+    assert_eq!(board.rounds_in_line().await, [""; 0]);
+    assert_eq!(board.groups(), ["open ab", "open c", "open d", "open e"]);
+
+    // Chitra's test closes before Gita joins her batch. Dev moves, and keeps his test.
+    let (exam, sitting, chitra) = board.place_of("1", "c");
+    let is_out = |state: &state::State| state.is_released(state.round_test(exam)?.paper).then_some(());
+    board.cluster.until(is_out).await;
+    board.sit(sitting, chitra.0, RIGHT).await;
+    board.close_test_of("1", "c").await;
+    let list = LIST.replace("d,Dev Desai,pune,vina,X", "d,Dev Desai,mumbai,tara,Morning");
+    let newcomers = "f,Faiz Faruqi,mumbai,tara,Morning,\ng,Gita Gore,mumbai,tara,Evening,\n";
+    board.give_list(&format!("{list}{newcomers}")).await;
+    assert_eq!(
+        board.groups(),
+        ["open abf", "open c", "open d", "open e", "open g"]
+    );
+
+    let next = json!({ "days": [day(2)] });
+    let next = board.confirm_round("rounds", next).await.unwrap();
+    let opens = next["starts"][0]["opens"].as_i64().unwrap();
+    assert_eq!(next["unsupervised_until"], opens + 14 * 24 * 3_600_000);
+    let exam = board.place_of("2", "a").0;
+    assert!(board.read(|state| state.is_unsupervised(exam)));
+    let supervised = json!({ "days": [day(3)], "unsupervised": false });
+    let plan = board.preview_round("rounds", supervised).await.unwrap();
+    assert_eq!(
+        json!([plan["refusals"], plan["grace_minutes"], plan["slots"][0]["name"]]),
+        json!([[], 15, "Morning"])
+    );
+    board.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_list_reaches_planned_tests_but_takes_nobody_out_of_one_that_has_opened() {
     let board = running().await;
     assert_eq!(board.groups(), ["c", "e", "open ab", "open d"]);

@@ -39,16 +39,14 @@ const answersWith = (lab, status, ...asked) => eventually(async () => assert.equ
 /** The student finds the sign-in form that the last one left. Returns the texts of both questions. */
 export const sits = (lab, slip, options, meanwhile) => telling(lab.page, async () => {
   const { page } = lab;
-  // Otherwise the lobby would take up to a minute to hear of the sitting.
+  // Otherwise the page would take up to a minute to hear of the sitting.
   const open = await eventually(async () => {
     const reply = await page.request.post(`https://${ADDRESS}/api/v1/sign-in`, { data: { candidate: slip.candidate, access_code: slip.code } });
     return (await reply.json()).sittings.find((one) => one.state === "open" && one.released).id;
   });
   const student = lab.followedBy(slip);
-  for (const screen of ["confirm", "lobby"]) {
-    await student.until(screen);
-    await hasClassWords(page);
-  }
+  await student.until("start");
+  await hasClassWords(page);
   await page.locator(`button[data-sitting="${open}"]`).click();
   await student.until("item");
   await meanwhile?.();
@@ -186,9 +184,9 @@ const sharesTheBrowser = (lab, [asha, ravi]) => telling(lab.page, async () => {
   await seeMarks();
   await readsMarks(page, ravi);
   await page.goto(`https://${ADDRESS}/`);
-  await lab.followedBy(asha).until("lobby");
+  await lab.followedBy(asha).until("start");
   await seeMarks();
-  await readsMarks(page, asha);
+  await page.locator(".lead", { hasText: "Asha Patil" }).waitFor();
   await page.goto(`https://${ADDRESS}/`);
   await seeMarks();
   await asksForSlip(page);
@@ -197,7 +195,7 @@ const sharesTheBrowser = (lab, [asha, ravi]) => telling(lab.page, async () => {
   await other.goto(marks);
   await readsMarks(other, ravi);
   await page.goto(`https://${ADDRESS}/`);
-  await lab.followedBy(asha).until("lobby");
+  await lab.followedBy(asha).until("start");
   await readsMarks(other, ravi);
   await page.getByText("Please sign in again").waitFor();
   await other.reload();

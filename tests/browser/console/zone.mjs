@@ -95,8 +95,8 @@ async function createsTest(device) {
   shows(await examiner.page.locator(".slip").first().innerText(), moment(opens));
   const [slip] = await slipsOf(examiner);
   const student = await Person.on(await (await device()).newPage(), { ...slip, url: slip.address });
-  await telling(student.page, () => student.until("lobby"));
-  await telling(student.page, () => student.page.getByText(`it opens at ${clock(opens)} ${LABEL}`).first().waitFor());
+  await telling(student.page, () => student.until("start"));
+  await telling(student.page, () => student.page.getByText(`Opens: ${clock(opens)} ${LABEL}`).first().waitFor());
   await examiner.follow("Go to the test");
   await examiner.follow("Start now");
   await student.page.reload();

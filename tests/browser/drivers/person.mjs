@@ -171,7 +171,7 @@ export class Person {
 
   /** Goes on with an exam that another device has, once `unlock` was called. */
   async movesHere(unlock) {
-    await this.until("lobby");
+    await this.until("lobby", "start");
     await this.press("button[data-sitting]");
     await this.press("[data-do=move]");
     await this.page.getByText("Raise your hand").first().waitFor();

@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { MOUSE } from "../drivers/hands.mjs";
-import { allSaved, setting, telling, withBrowser } from "../drivers/page.mjs";
+import { isAtDistrict, setting, telling, withBrowser } from "../drivers/page.mjs";
 import { Person } from "../drivers/person.mjs";
 import { Relay } from "../drivers/relay.mjs";
 import { PEOPLE, PHONE, Phone, note } from "./phone.mjs";
@@ -41,20 +41,19 @@ async function changesHerAddress(phone, carrier) {
   const asha = teacherAt(phone, ASHA);
   await asha.until("item");
   await asha.answers();
-  await allSaved(phone.page);
+  await isAtDistrict(phone.page);
   assert.equal(await lastVisitor(PUNE), "127.0.0.2");
 
   // The old address goes silent with an answer on its way, and the carrier gives her another.
   await asha.goes("next");
   carrier.swallow();
   await asha.answers();
+  await phone.page.locator("[data-safety=device]").waitFor();
   await asha.goes("next");
-  await phone.page.locator(".sum:not([data-device='0'])").waitFor();
   carrier.source = "127.0.0.3";
   await carrier.heal();
   await asha.answers();
-  await asha.goes("next");
-  await allSaved(phone.page);
+  await isAtDistrict(phone.page);
   assert.equal(await lastVisitor(PUNE), "127.0.0.3");
 
   await asha.seesAllGiven();
@@ -94,7 +93,7 @@ async function comesToTheWrongServer(phone) {
   await pause(AFTER_TAP_MS);
   await link.tap();
   await page.waitForURL(right);
-  await teacherAt(phone, RAVI).until(phone.language === "en" ? "item" : "lobby");
+  await teacherAt(phone, RAVI).until(phone.language === "en" ? "item" : "start");
 }
 
 /** The invigilator comes from the address at which a stranger guesses. */

@@ -2,6 +2,7 @@
 //! links of their slips.
 
 mod links;
+mod two_taps;
 
 use std::process::Stdio;
 
@@ -50,7 +51,7 @@ async fn browser_finds_the_exam_from_one_address_and_keeps_it_at_another() -> Re
     let server = |node: &NodePlan| json!({ "host": host_of(node), "port": node.https.port(), "operator": node.operator.port() });
     let servers: Value = nodes.iter().map(server).collect();
     let people: Value = slips.iter().map(person).collect();
-    let browse = async |script: &str, step: &str| -> Result<()> {
+    let browse = async |script: &str, step: &str, people: &Value| -> Result<()> {
         let ran = tokio::process::Command::new("node")
             .args(["--test", "--test-reporter=spec", script])
             .current_dir(workspace().join("tests/browser"))
@@ -66,11 +67,13 @@ async fn browser_finds_the_exam_from_one_address_and_keeps_it_at_another() -> Re
         ensure!(ran.await?.success(), "{script} failed");
         Ok(())
     };
-    browse("portal/address.mjs", "address").await?;
+    browse("portal/address.mjs", "address", &people).await?;
     has_her_marks(&portal, &trainer, &exam).await?;
-    browse("portal/link.mjs", "before").await?;
+    browse("portal/link.mjs", "before", &people).await?;
     hold("moved", "mumbai", "T1,Asha\nT4,Sita").await?;
-    browse("portal/link.mjs", "moved").await?;
+    browse("portal/link.mjs", "moved", &people).await?;
+    let unsupervised = two_taps::plan(&cluster, &trainer).await?;
+    browse("portal/two_taps.mjs", "two-taps", &unsupervised).await?;
 
     let link = links::open_one_test_and_nothing_else(&cluster, &portal, &trainer, &slips[3].0).await?;
     let secrets: Vec<_> = slips.into_iter().map(|(one, _)| one.code).chain([link]).collect();

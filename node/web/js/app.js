@@ -379,7 +379,7 @@ export class App {
    * A problem in the candidate's words.
    * @param {any} problem
    */
-  explain = (problem) => explained(this.say, problem, { isInExam: this.attempt !== null });
+  explain = (problem) => explained(this.say, problem, { isInExam: this.attempt !== null, language: this.language });
 
   /** @param {any} error */
   fault(error) {

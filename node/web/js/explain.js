@@ -1,4 +1,5 @@
 // What a candidate is told of a problem. Pure.
+import { dayAndHour } from "./lobby/rules.js";
 
 /** @typedef {import("./question/ask.js").Say} Say */
 
@@ -20,12 +21,13 @@ export const isSealedError = (error) => error?.name === "SealedError";
  * A problem in the candidate's words. What nobody foresaw is told as that, and in full to the console only.
  * @param {Say} say
  * @param {any} problem
- * @param {{isInExam: boolean}} where
+ * @param {{isInExam: boolean, language?: string}} where
  * @returns {string}
  */
-export function explained(say, problem, { isInExam }) {
+export function explained(say, problem, { isInExam, language = "en" }) {
   if (isSealedError(problem)) return say("cannotOpenPaper");
   if (problem.slug === "unreachable") return say(isInExam ? "offline" : "noAnswer");
+  if (problem.body?.paused_until) return say("testPaused", { time: dayAndHour(problem.body.paused_until, language) });
   /** @type {Record<string, string>} */
   const words = WORDS;
   if (words[problem.slug]) return say(words[problem.slug], problem.body ?? {});

@@ -3,7 +3,6 @@ import { noteSignIn, personOf } from "../device/last_sign_in.js";
 import { Problem } from "../district/problems.js";
 import { button, h, show } from "../dom.js";
 import { marksOf, wayOn } from "./link.js";
-import { dayAndHour } from "./rules.js";
 import { refusalWords, withRetry } from "./sign_in_screen.js";
 
 /**
@@ -99,11 +98,10 @@ async function refused(app, link, problem, stored) {
  * @param {Problem} problem
  */
 function showRefusal(app, link, problem) {
-  const { say, language } = app;
+  const { say } = app;
   const { slug, body } = problem;
   const words = () => {
     if (body?.seated_at) return refusalWords(say, body);
-    if (body?.paused_until) return say("testPaused", { time: dayAndHour(body.paused_until, language) });
     return FINAL[slug] ? say(FINAL[slug]) : app.explain(problem);
   };
   const marks = body?.marks_url && `${body.marks_url}#${link.fragment}`;

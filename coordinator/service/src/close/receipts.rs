@@ -186,7 +186,7 @@ fn is_handed_in(attempt: &MergedAttempt, receipt: &Receipt) -> bool {
 
 /// Returns whether the receipt is for the submission in force in an unsupervised test, where answers count that arrive
 /// after the deadline's receipt.
-fn has_grace(state: &State, attempt: &MergedAttempt, receipt: &Receipt) -> bool {
+fn has_grace(state: &state::State, attempt: &MergedAttempt, receipt: &Receipt) -> bool {
     let standing = attempt.submission().map(|standing| standing.submission.digest);
     state.is_unsupervised_sitting(receipt.attempt.sitting) && standing == Some(receipt.digest)
 }

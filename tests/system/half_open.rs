@@ -1,6 +1,7 @@
 //! Clients that stall in a handshake or a body take little memory and keep nobody out. They raise an alarm while they last.
 
 use std::{
+    iter::repeat_n,
     net::{Ipv4Addr, SocketAddr},
     time::Duration,
 };
@@ -64,10 +65,7 @@ async fn stalled_handshakes_and_sign_ins_keep_nobody_out_and_raise_an_alarm() ->
 
     let before = process::resident_kb(pid)?;
     let mut half_open = Vec::new();
-    for beginning in [&BEGINNING[..]; STALLED_HANDSHAKES]
-        .into_iter()
-        .chain([&[][..]; SILENT])
-    {
+    for beginning in repeat_n(&BEGINNING[..], STALLED_HANDSHAKES).chain(repeat_n(&[][..], SILENT)) {
         half_open.push(stall(node.https, beginning).await?);
     }
     // The node accepts connections in order, so it has all the others once it serves this one.
@@ -79,12 +77,7 @@ async fn stalled_handshakes_and_sign_ins_keep_nobody_out_and_raise_an_alarm() ->
     );
     ensure!(grown < GROWTH_KB_MAX, "the node grew by {grown} KB");
 
-    let stalled = unfinished(
-        &dialler,
-        STRANGER,
-        std::iter::repeat_n(&sign_ins[0], STALLED_SIGN_INS),
-    )
-    .await?;
+    let stalled = unfinished(&dialler, STRANGER, repeat_n(&sign_ins[0], STALLED_SIGN_INS)).await?;
     let slow = unfinished(&dialler, CARRIER, sign_ins.iter().take(SLOW_PHONES)).await?;
     sign_in_all(&dialler, CARRIER, &sign_ins).await?;
     // Candidates can share the stranger's own address too.

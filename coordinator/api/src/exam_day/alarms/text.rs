@@ -42,10 +42,7 @@ impl Alarm {
             Kind::UnseenIncidents { omitted } => format!("there are {omitted} more incidents"),
             Kind::NearLimit { what, count, max } if place.node.is_some() => format!("the main server has {count} {what} of {place}, and takes {max} at most"),
             Kind::NearLimit { what, count, max } => format!("the main server has {count} {what}, and takes {max} at most"),
-            Kind::SittingsLost { sittings } => {
-                let numbers: Vec<String> = sittings.iter().map(u32::to_string).collect();
-                format!("the main server was put back from a copy that lacks sittings which exam servers have: {}", numbers.join(", "))
-            }
+            Kind::SittingsLost { sittings } => format!("the main server was put back from a copy that lacks sittings which exam servers have: {}", sittings.iter().map(u32::to_string).collect::<Vec<_>>().join(", ")),
             Kind::ClosingLost { exam: Some(exam), edition } => format!("the main server was put back from a copy that lacks edition {edition} of the answer sheets of exam {exam}"),
             Kind::ClosingLost { exam: None, edition } => format!("the main server was put back from a copy that lacks a closed exam, and edition {edition} of its answer sheets"),
             Kind::PortalTrouble { url, problems } => format!("portal {url}: {}", problems.join(". Also, ")),

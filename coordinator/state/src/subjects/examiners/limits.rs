@@ -251,8 +251,14 @@ impl State {
                 let plan = self.registry.plan_change(asked, &BTreeSet::new(), at)?;
                 let after = self.terms_after(original, &plan);
                 after.iter().try_for_each(|terms| {
+                    // A late start may lengthen even the longest window of an unsupervised test, by at most 12 hours.
+                    let closes = if self.is_unsupervised_sitting(original.id) {
+                        terms.closes().plus_ms(-i64::from(terms.amendment.time.late_ms))
+                    } else {
+                        terms.closes()
+                    };
                     let lengths = (original.duration_ms, terms.ends().since_ms(terms.closes()));
-                    self.check_length(original.exam(), (terms.opens(), terms.closes()), lengths)
+                    self.check_length(original.exam(), (terms.opens(), closes), lengths)
                 })
             }
             _ => Ok(()),

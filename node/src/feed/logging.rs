@@ -24,7 +24,7 @@ pub(super) fn log_change(stored: &Stored) {
         Document::Release(release) => tracing::info!(revision, paper = %release.paper, "paper released"),
         Document::Gate(gate) => tracing::info!(revision, sitting = %gate.sitting, "gate known"),
         Document::Languages(paper, _) | Document::LanguagesAndPenalty(paper, ..) => {
-            tracing::info!(revision, %paper, "languages known")
+            tracing::info!(revision, %paper, "languages known");
         }
         Document::Check(check) => tracing::info!(revision, paper = %check.paper, "check value known"),
         Document::Authorities(_) => tracing::info!(revision, "the cluster's CA has changed"),

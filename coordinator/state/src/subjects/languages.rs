@@ -59,6 +59,13 @@ impl State {
     }
 }
 
+impl LanguageCommand {
+    pub(crate) fn blob(&self) -> Hash {
+        let (Self::Note(blob, _) | Self::NotePenalty(blob, _)) = self;
+        *blob
+    }
+}
+
 impl Rules for LanguageCommand {
     fn spec(&self) -> CommandSpec {
         match self {

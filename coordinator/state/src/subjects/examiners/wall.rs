@@ -33,7 +33,6 @@ use crate::{
         closings::ClosingCommand,
         deliveries::DeliveryCommand,
         exam::{Entry, ExamCommand},
-        languages::LanguageCommand,
         plans::PlanCommand,
         portal::PortalCommand,
         results::ResultCommand,
@@ -421,20 +420,16 @@ fn things_of_subject(command: &SubjectCommand) -> Vec<Thing<'_>> {
             .into_iter()
             .chain(command.people().map(Person))
             .collect(),
-        S::Closing(
-            ClosingCommand::Close(exam, sittings) | ClosingCommand::CloseWithScale(exam, sittings, _),
-        ) => [Exam(*exam)]
-            .into_iter()
-            .chain(sittings.iter().copied().map(Sitting))
-            .collect(),
+        S::Closing(ClosingCommand::Close(exam, all) | ClosingCommand::CloseWithScale(exam, all, _)) => {
+            let sittings = all.iter().copied().map(Sitting);
+            [Exam(*exam)].into_iter().chain(sittings).collect()
+        }
         S::Closing(ClosingCommand::Adopt(exam, _)) => vec![New(Side::Board), Exam(*exam)],
         S::Slips(SlipCommand::Renew(id)) => vec![Person(*id)],
         S::Plans(PlanCommand::Replan(plan)) => vec![Sitting(plan.sitting)],
         S::Deliveries(DeliveryCommand::WriteOff(sitting, ..)) => vec![Sitting(*sitting)],
-        S::Banks(BankCommand::NoteTags(blob, _))
-        | S::Languages(LanguageCommand::Note(blob, _) | LanguageCommand::NotePenalty(blob, _)) => {
-            vec![Blob(*blob)]
-        }
+        S::Banks(BankCommand::NoteTags(blob, _)) => vec![Blob(*blob)],
+        S::Languages(command) => vec![Blob(command.blob())],
         // The service counts an examiner's password guesses and reads under her own name.
         S::Access(
             AccessCommand::BeginTry(_)

@@ -80,6 +80,7 @@ fn answer(
     let may_compare = genuine || !is_sealed;
     let attempt = attempt.filter(|_| may_compare);
     let held = may_compare && is_held(state, attempt.as_ref(), receipt, contradicted, &mut differences);
+    let attempt = attempt.map(|one| state.under_final_hand_in(receipt.attempt, &one).unwrap_or(one));
     let held_digest = attempt
         .as_ref()
         .map(|attempt| attempt.digest(LatePolicy::InTimeOnly));

@@ -240,6 +240,7 @@ export class App {
   async #takeParts() {
     this.#coming ??= loadParts();
     const parts = await this.#coming;
+    if (!this.#cameBy) await parts.loadBoardScreens();
     if (this.#parts) return;
     this.#parts = parts;
     parts.prepareDevice();

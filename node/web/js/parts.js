@@ -4,4 +4,5 @@ export { prepareDevice } from "./device/prepare.js";
 export { typingLine } from "./device/typing_trial.js";
 export { updateBanner } from "./exam/banner.js";
 export { sendLeft } from "./lobby/find_left_answers.js";
+export { loadBoardScreens } from "./lobby/load_board_screens.js";
 export { Visit } from "./lobby/visit.js";

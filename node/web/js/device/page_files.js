@@ -109,8 +109,11 @@ function files() {
   return list;
 }
 
-/** @param {string[]} names */
-async function fetchAll(names) {
+/**
+ * Resolves once the files are on this device, however long that takes.
+ * @param {string[]} names
+ */
+export async function fetchAll(names) {
   const waiting = [...names];
   const takeTurns = async () => {
     for (let name = waiting.shift(); name !== undefined; name = waiting.shift()) {

@@ -16,14 +16,13 @@ import { Room } from "../exam/room.js";
 import { isSealedError } from "../explain.js";
 import { badgeOf } from "./badge.js";
 import { Call } from "./call.js";
-import { showInstructions } from "./instructions_screen.js";
 import { showConfirm } from "./is_this_you_screen.js";
+import { board, loadBoardScreens } from "./load_board_screens.js";
 import { keepCode, marksLink } from "./marks.js";
 import { forgetOldPapers } from "./old_papers.js";
 import { openAttempt } from "./open_attempt.js";
 import { mostUrgent, wordingOf } from "./rules.js";
 import { signOut } from "./sign_out.js";
-import { showSittings } from "./sittings_screen.js";
 import { afterLeaving } from "./standing.js";
 import { isLeftOpen, isLongOver, leaveUnlisted, readClocks } from "./stored_visit.js";
 import { showTest } from "./test_screen.js";
@@ -297,8 +296,10 @@ export class Visit {
     this.storage.removeSettings(["active"]);
     this.#leaveRoom();
     this.shown = null;
+    const { screens } = board;
     if (this.hasOnlyTests) this.openTest(mostUrgent(this.session.sittings), problem);
-    else this.to(() => showSittings(this, problem));
+    else if (screens) this.to(() => screens.showSittings(this, problem));
+    else loadBoardScreens().then(() => this.room ?? this.openSittings(problem)).catch(this.fault);
     // What an earlier page could not send.
     this.unsent.finishKept(this, this.session.sittings).catch(this.fault);
   }
@@ -328,7 +329,7 @@ export class Visit {
   /** @param {Sitting} sitting */
   openInstructions(sitting) {
     if (sitting.test) this.openTest(sitting);
-    else this.to(() => showInstructions(this, sitting));
+    else this.to(() => board.screens?.showInstructions(this, sitting));
   }
 
   /**

@@ -245,11 +245,15 @@ impl Slots {
 
     /// Closes `count` of the `waiting` connections. Each weighs its address's number of them, times the square of its
     /// wait. Without the square, a stranger with many addresses would push out the fresh connections of a shared one.
+    ///
+    /// An address with more than half of the table goes first, or it could keep its waits short with cheap requests, and
+    /// push out a hall whose pages pause between answers.
     fn close_slowest(&self, table: &mut Table, mut waiting: Vec<Waiting>, count: usize) {
         let counts = count_by_network(waiting.iter().map(|one| one.network));
         waiting.sort_by_cached_key(|one| {
-            let weight = u128::from(one.waited_ms + 1).pow(2) * counts[&one.network] as u128;
-            (Reverse(weight), one.id)
+            let own = counts[&one.network];
+            let weight = u128::from(one.waited_ms + 1).pow(2) * own as u128;
+            (Reverse((own > self.connections_max / 2, weight)), one.id)
         });
         let slowest = waiting.iter().take(count);
         for slot in slowest.filter_map(|one| table.open.remove(&one.id)) {

@@ -51,11 +51,20 @@ fn many_idle_addresses_do_not_push_out_the_fresh_connections_of_a_shared_one() {
     let _idle: Vec<_> = (0..200).map(one_each).collect();
     now += Duration::from_secs(30);
     let mut phones = Vec::new();
-    for _ in 0..150 {
+    for _ in 0..100 {
         phones.extend(open(&slots, CARRIER, 1, now));
         now += Duration::from_millis(10);
     }
     assert_eq!(lost(&phones), 0);
+}
+
+#[test]
+fn an_address_that_fills_the_table_with_fresh_connections_pushes_out_no_idle_hall() {
+    let (slots, now) = (slots(200, 200), Instant::now());
+    let hall = open(&slots, CARRIER, 50, now);
+    let strangers = open(&slots, STRANGER, 300, now + Duration::from_secs(30));
+    assert_eq!(lost(&hall), 0);
+    assert!(lost(&strangers) >= 150);
 }
 
 #[test]

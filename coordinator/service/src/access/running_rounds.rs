@@ -6,7 +6,7 @@ use ops_api::{
     access::{examiners::TRAINERS_OPERATIONS, named::Named},
     publish::class_marks::ListExplanations,
 };
-use protocol::{exam::ExamId, sitting::Sitting, time::Instant};
+use protocol::{deadline::UNSUPERVISED_GRACE_MS, exam::ExamId, sitting::Sitting, time::Instant};
 use state::State;
 
 use crate::{Caller, ServiceError};
@@ -63,7 +63,8 @@ fn is_round_running(state: &State, test: ExamId, now: Instant) -> bool {
     let tests = state.tests_of_round(programme, own.round);
     let mut unclosed = tests.flat_map(|exam| state.unclosed_sittings(exam));
     unclosed.any(|one| {
+        let overrun_ms = i64::from(one.duration_ms) + UNSUPERVISED_GRACE_MS;
         state.all_terms(one).any(|terms| terms.takes_place())
-            && now < state.last_close(one).plus_ms(one.duration_ms.into())
+            && now < state.last_close(one).plus_ms(overrun_ms)
     })
 }

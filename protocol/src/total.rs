@@ -19,7 +19,7 @@ pub const TOTALS_MAX: usize = 256;
 /// The id of the note that a node logs before it shows a total. It is stored in logs, so never change it.
 pub const SHOWN_NOTE_ID: GrantId = GrantId(0x544f_5441_0000);
 
-/// The text of that note, which the submission's id follows in hexadecimal.
+/// The text of that note, which the submission's id and digest follow in hexadecimal.
 const SHOWN_NOTE: &str = "the total was shown for hand-in ";
 
 /// The centre's answer about one attempt.
@@ -38,7 +38,7 @@ pub enum Total {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ProvisionalMarks {
     /// The hand-in that was scored.
-    pub submission: SubmissionId,
+    pub hand_in: HandIn,
     /// The marks as a decimal number.
     pub marks: String,
     /// The candidate's own maximum as a decimal number.
@@ -47,13 +47,22 @@ pub struct ProvisionalMarks {
     pub unmarked: u16,
 }
 
+/// Identifies a hand-in together with its answers.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HandIn {
+    /// The id of its submission.
+    pub submission: SubmissionId,
+    /// The digest on its receipt. Without it, a node could add answers under the same id and learn the key from the totals.
+    pub digest: Hash,
+}
+
 /// The hand-in that counts for one candidate of an unsupervised test.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FinalHandIn {
     /// The sitting in which it was made.
     pub sitting: SittingId,
-    /// The id of its submission.
-    pub submission: SubmissionId,
+    /// Its id and digest.
+    pub hand_in: HandIn,
     /// Whether a node has logged that it shows the total.
     pub is_shown: bool,
 }
@@ -61,25 +70,28 @@ pub struct FinalHandIn {
 impl FinalHandIn {
     /// Returns the hand-in that `record` names, if it is a candidate's own hand-in or the note of a shown total.
     pub fn named_by(record: &Record) -> Option<Self> {
-        let (submission, is_shown) = match &record.event {
-            Event::Submitted(one) if one.by == SubmittedBy::Candidate => (one.id, false),
+        let (submission, digest, is_shown) = match &record.event {
+            Event::Submitted(one) if one.by == SubmittedBy::Candidate => (one.id, one.digest, false),
             Event::Incident { id, note } if *id == SHOWN_NOTE_ID => {
-                let bytes = hex::decode(note.strip_prefix(SHOWN_NOTE)?).ok()?;
-                (SubmissionId::try_from(bytes).ok()?, true)
+                let (submission, digest) = note.strip_prefix(SHOWN_NOTE)?.split_once(' ')?;
+                let submission = SubmissionId::try_from(hex::decode(submission).ok()?).ok()?;
+                (submission, digest.parse().ok()?, true)
             }
             _ => return None,
         };
         Some(Self {
             sitting: record.attempt.sitting,
-            submission,
+            hand_in: HandIn { submission, digest },
             is_shown,
         })
     }
 
-    /// Returns whether this hand-in becomes final in place of `held`. The first to arrive stays, unless the total of
-    /// another was shown. That happens only at a restored centre, which receives the logs again in another order.
-    pub fn replaces(self, held: Option<Self>) -> bool {
-        held.is_none_or(|held| self.is_shown && !held.is_shown)
+    /// Returns whether this hand-in becomes final in place of `held`. The first to arrive stays. Only a restored centre,
+    /// which receives the logs again in another order, replaces it with another whose total was shown.
+    pub fn replaces(self, held: Option<Self>, was_restored: bool) -> bool {
+        held.is_none_or(|held| {
+            self.is_shown && !held.is_shown && (was_restored || self.hand_in == held.hand_in)
+        })
     }
 
     /// Returns whether the total may be given out. `was_restored` is whether the centre was restored after the sitting
@@ -89,11 +101,11 @@ impl FinalHandIn {
     }
 }
 
-/// Returns the note that a node must have logged before it shows the total of `submission`.
-pub fn shown_note(submission: SubmissionId) -> Event {
+/// Returns the note that a node must have logged before it shows the total of a hand-in.
+pub fn shown_note(HandIn { submission, digest }: HandIn) -> Event {
     Event::Incident {
         id: SHOWN_NOTE_ID,
-        note: format!("{SHOWN_NOTE}{}", hex::encode(submission)),
+        note: format!("{SHOWN_NOTE}{} {digest}", hex::encode(submission)),
     }
 }
 

@@ -2,11 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use super::{ItemState, MergedAttempt, Register};
-use crate::{
-    ids::ItemNo,
-    record::{SubmissionId, SubmittedBy},
-};
+use super::{ItemState, LatePolicy, MergedAttempt, Register};
+use crate::{ids::ItemNo, record::SubmittedBy, total::HandIn};
 
 impl MergedAttempt {
     /// Returns whether the candidate has ever handed in by themselves, even if a reopening followed.
@@ -15,28 +12,36 @@ impl MergedAttempt {
         all.any(|one| one.submission.by == SubmittedBy::Candidate)
     }
 
-    /// Returns the attempt with nothing but the submission `id` and the answers that its receipt covers. No other
-    /// record can change those answers. Returns `None` if that hand-in has not been merged.
-    pub fn as_handed_in(&self, id: SubmissionId) -> Option<Self> {
-        let submitted = self.submissions.get(&id)?;
-        let handed_in = self.handed_in.get(&(id, submitted.submission.digest))?;
-        let handed_in = handed_in.expanded(&self.items);
-        let items = handed_in.answers().filter_map(|(item, given)| {
-            let register = self.with_own_time(item, given.in_time.as_ref()?);
+    /// Returns the attempt with nothing in time but the answers that the receipt of `hand_in` covers. Returns `None`
+    /// unless the merged hand-in has exactly the receipt's digest, so no other record can change those answers.
+    ///
+    /// An answer that another node acknowledged before the hand-in, and that the hand-in lacks, becomes a late answer.
+    /// The examiner then decides whether it counts.
+    pub fn as_handed_in(&self, HandIn { submission, digest }: HandIn) -> Option<Self> {
+        let submitted = self.submissions.get(&submission)?;
+        let handed_in = self.handed_in.get(&(submission, digest))?.expanded(&self.items);
+        let given: BTreeMap<_, _> = handed_in.answers().collect();
+        let rank = |register: &Register| (register.epoch, register.seq);
+        let items = self.items.iter().filter_map(|(item, held)| {
+            let given = given.get(item).and_then(|given| given.in_time.as_ref());
+            let in_time = given.map(|given| self.with_own_time(*item, given));
+            let lacked = held.register_by(handed_in.at, LatePolicy::InTimeOnly);
+            let lacked = lacked.filter(|one| given.map(rank) < Some(rank(one)));
             let state = ItemState {
-                latest: Some(register.clone()),
-                in_time: Some(register.clone()),
+                latest: Some(lacked.or(in_time)?.clone()),
+                in_time: in_time.cloned(),
                 left: BTreeMap::new(),
             };
-            Some((item, state))
+            Some((*item, state))
         });
-        Some(Self {
+        let reduced = Self {
             items: items.collect(),
-            submissions: BTreeMap::from([(id, submitted.clone())]),
+            submissions: BTreeMap::from([(submission, submitted.clone())]),
             reopened: BTreeMap::new(),
             handed_in: BTreeMap::new(),
             ..self.clone()
-        })
+        };
+        (reduced.digest(LatePolicy::InTimeOnly) == digest).then_some(reduced)
     }
 
     /// Returns the attempt's copy of `given` if it has the same contents, because a hand-in lacks the answers' times.

@@ -13,9 +13,8 @@ use protocol::{
     hash::Hash,
     ids::{AttemptKey, CandidateId, PaperRef, SittingId},
     merge::LatePolicy,
-    record::SubmissionId,
     site::Site,
-    total::{ProvisionalMarks, Total},
+    total::{HandIn, ProvisionalMarks, Total},
 };
 use results::{Inputs, Scorer, SittingFacts, Table, keys::KeyVersion};
 use state::State;
@@ -81,7 +80,7 @@ fn of_attempts(service: &Service, site: Site, attempts: &[AttemptKey]) -> Vec<To
 }
 
 /// Returns the attempt's final hand-in, or else the answer that the node gets without any scoring.
-fn hand_in_to_score(state: &State, site: Site, key: AttemptKey) -> Result<SubmissionId, Total> {
+fn hand_in_to_score(state: &State, site: Site, key: AttemptKey) -> Result<HandIn, Total> {
     let sitting = state.sitting(key.sitting).ok_or(Total::Waiting)?;
     let registered = sitting
         .exam()
@@ -99,7 +98,7 @@ fn hand_in_to_score(state: &State, site: Site, key: AttemptKey) -> Result<Submis
         Some(one)
             if one.sitting == key.sitting && one.may_be_scored(state.was_restored_during(key.sitting)) =>
         {
-            Ok(one.submission)
+            Ok(one.hand_in)
         }
         None if may_come() => Err(Total::Waiting),
         _ => Err(Total::None),
@@ -110,7 +109,7 @@ fn hand_in_to_score(state: &State, site: Site, key: AttemptKey) -> Result<Submis
 fn of_sitting(
     service: &Service,
     sitting: SittingId,
-    hand_ins: &BTreeMap<CandidateId, SubmissionId>,
+    hand_ins: &BTreeMap<CandidateId, HandIn>,
 ) -> Result<Vec<(CandidateId, Total)>, ServiceError> {
     let found = service.centre.read(|state| {
         let one = state.sitting(sitting)?;
@@ -125,8 +124,8 @@ fn of_sitting(
         service.centre.read(all)
     } else {
         service.centre.load_blocking(sitting)?.read(|state, attempts| {
-            let draft = |(id, submission): (&CandidateId, &SubmissionId)| {
-                let attempt = attempts.get(*id)?.as_handed_in(*submission)?;
+            let draft = |(id, hand_in): (&CandidateId, &HandIn)| {
+                let attempt = attempts.get(*id)?.as_handed_in(*hand_in)?;
                 let attempt = SheetAttempt::new(sitting, &attempt, LatePolicy::InTimeOnly)?;
                 draft_sheet(state, batch, *id, attempt)
             };
@@ -161,7 +160,7 @@ fn score(
     service: &Service,
     Batch { exam, sitting, paper }: Batch,
     sheets: &[Sheet],
-    hand_ins: &BTreeMap<CandidateId, SubmissionId>,
+    hand_ins: &BTreeMap<CandidateId, HandIn>,
 ) -> Result<Vec<(CandidateId, Total)>, ServiceError> {
     let ruled = Rulings::of_test(service, exam)?.keys_of(service, exam, paper)?;
     let mut inputs = Inputs::default();
@@ -182,10 +181,10 @@ fn score(
     let table = Table::from_lines(lines.iter().map(Vec::as_slice)).map_err(ServiceError::fault)?;
     let (mut scorer, mut totals) = (Scorer::new(&inputs), Vec::new());
     for entry in table.entries() {
-        if let Some((attempt, submission)) = entry.attempt(sitting).zip(hand_ins.get(&entry.candidate)) {
+        if let Some((attempt, hand_in)) = entry.attempt(sitting).zip(hand_ins.get(&entry.candidate)) {
             let found = scorer.score(entry, attempt).map_err(ServiceError::fault)?;
             let marks = ProvisionalMarks {
-                submission: *submission,
+                hand_in: *hand_in,
                 marks: found.marks.total.to_string(),
                 maximum: found.marks.max.to_string(),
                 unmarked: found.undecided,

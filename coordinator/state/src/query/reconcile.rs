@@ -311,7 +311,7 @@ impl ReconciliationDraft {
         if !recorded.digests.contains(&counted.digest(LatePolicy::InTimeOnly)) {
             let what = match state.final_hand_in(key) {
                 Some(_) => {
-                    "has other answers than those of their final hand-in; they are kept, and do not count"
+                    "has other answers than those of their final hand-in; they do not count by themselves"
                 }
                 None => "has answers that arrived after the closing; they count only by an exception",
             };

@@ -5,7 +5,7 @@
 
 use protocol::{
     exam::ExamId,
-    ids::{AttemptKey, CandidateId, SittingId},
+    ids::{AttemptKey, CandidateId, NodeId, SittingId},
     merge::MergedAttempt,
     total::FinalHandIn,
 };
@@ -40,19 +40,33 @@ impl State {
     }
 
     /// Notes a hand-in that a delivered record names. One that arrives after the closing is on no sheet, so it is left
-    /// to the examiner like any late answer.
-    pub(crate) fn note_hand_in(&mut self, key: AttemptKey, new: FinalHandIn, changes: &mut Changes) {
+    /// to the examiner like any late answer. Only a node of the candidate's own site can make a hand-in final.
+    pub(crate) fn note_hand_in(
+        &mut self,
+        node: NodeId,
+        key: AttemptKey,
+        new: FinalHandIn,
+        changes: &mut Changes,
+    ) {
         let exam = self
             .sitting(key.sitting)
             .and_then(protocol::sitting::Sitting::exam);
         if let Some(exam) = exam.filter(|exam| self.is_unsupervised(*exam))
+            && self.serves_in_test(node, exam, key.candidate)
             && self.closing_of(key.sitting).is_none()
             && !self.is_cancelled_test_sitting(key.sitting)
-            && new.replaces(self.final_hand_in(key))
+            && new.replaces(self.final_hand_in(key), self.was_restored_during(key.sitting))
         {
             let all = &mut self.subjects.final_hand_ins.all;
             all.put(changes, (exam, key.candidate), new);
         }
+    }
+
+    /// Somebody whose registration was lost in a restore belongs to the test's district.
+    fn serves_in_test(&self, node: NodeId, exam: ExamId, candidate: CandidateId) -> bool {
+        let own = self.site_of_candidate(Some(exam), candidate);
+        let own = own.or_else(|| Some(self.test(exam)?.district.into()));
+        own.is_some() && own == self.site_of_node(node)
     }
 
     /// Returns what a final hand-in leaves of `attempt` for the answer sheet, or `None` if it does not bear on this
@@ -60,7 +74,7 @@ impl State {
     pub fn under_final_hand_in(&self, key: AttemptKey, attempt: &MergedAttempt) -> Option<MergedAttempt> {
         let held = self.final_hand_in(key)?;
         if held.sitting == key.sitting {
-            return attempt.as_handed_in(held.submission);
+            return attempt.as_handed_in(held.hand_in);
         }
         let order = |sitting| (self.registry.original_of(sitting), sitting);
         (order(key.sitting) > order(held.sitting)).then(MergedAttempt::default)
@@ -91,7 +105,10 @@ impl State {
 pub(crate) fn prepare_golden(state: &mut State) {
     let row = FinalHandIn {
         sitting: super::exam::GOLDEN_SITTING,
-        submission: [5; 16],
+        hand_in: protocol::total::HandIn {
+            submission: [5; 16],
+            digest: protocol::hash::Hash([6; 32]),
+        },
         is_shown: true,
     };
     let all = &mut state.subjects.final_hand_ins.all;

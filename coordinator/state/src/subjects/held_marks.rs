@@ -366,7 +366,7 @@ pub(crate) fn golden() -> crate::tests::Golden {
             "fe 000003e8 00000007, 01 05x32",
             "fd 805a31dee1a2a0d3 000dbba1, 01 fbe803 014e",
             "fc 000003e8, 01 01 07",
-            "fb 805a31dee1a2a0d3 00000007, 01 fbe803 05x16 01",
+            "fb 805a31dee1a2a0d3 00000007, 01 fbe803 05x16 06x32 01",
         ],
     }
 }

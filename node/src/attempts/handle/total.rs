@@ -1,6 +1,10 @@
 //! The node's part in making a candidate's own hand-in final in an unsupervised test ([`protocol::total`]).
 
-use protocol::{ids::AttemptKey, record::SubmissionId, total};
+use protocol::{
+    ids::AttemptKey,
+    record::SubmissionId,
+    total::{self, HandIn},
+};
 
 use super::Attempts;
 use crate::{attempts::state::AttemptState, log::AppendError};
@@ -29,11 +33,11 @@ impl Attempts {
         }
     }
 
-    /// Logs durably that the total of `submission` is shown, so that a restored centre counts the same hand-in.
-    pub async fn note_total(&self, key: AttemptKey, submission: SubmissionId) -> Result<(), AppendError> {
+    /// Logs durably that the total of `hand_in` is shown, so that a restored centre counts the same hand-in.
+    pub async fn note_total(&self, key: AttemptKey, hand_in: HandIn) -> Result<(), AppendError> {
         let (slot, turn) = self.turn_of(key).await;
         if !slot.read(|state| state.merged.incidents.contains_key(&total::SHOWN_NOTE_ID)) {
-            let note = vec![total::shown_note(submission)];
+            let note = vec![total::shown_note(hand_in)];
             self.append(key, self.when(), note, turn).await?;
         }
         Ok(())

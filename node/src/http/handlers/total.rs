@@ -47,7 +47,7 @@ pub async fn total(State(backend): State<Backend>, token: OnAttempt) -> Result<J
         Total::Waiting => TotalReply::Waiting,
         Total::None => TotalReply::None,
         Total::Ready(found) => {
-            attempts.note_total(key, found.submission).await?;
+            attempts.note_total(key, found.hand_in).await?;
             TotalReply::Ready {
                 marks: found.marks,
                 maximum: found.maximum,

@@ -135,7 +135,7 @@ impl State {
             }
         });
         for (attempt, hand_in) in hand_ins {
-            self.note_hand_in(attempt, hand_in, changes);
+            self.note_hand_in(log.node, attempt, hand_in, changes);
         }
         for (sequence, record) in times {
             self.record_grant((log, sequence), &record, changes);

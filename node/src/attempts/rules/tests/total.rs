@@ -74,10 +74,15 @@ fn responses(attempt: &MergedAttempt, policy: LatePolicy) -> Responses {
     all.map(|(item, response)| (item, response.clone())).collect()
 }
 
+fn is_disputed(attempt: &MergedAttempt) -> bool {
+    let mut in_time = attempt.items.values().flat_map(|item| &item.in_time);
+    in_time.any(|register| register.versions.len() > 1)
+}
+
 impl Centre {
     fn sheet(&self) -> Option<MergedAttempt> {
         let attempt = self.items.unpack(&self.remainder);
-        attempt.as_handed_in(self.hand_in?.submission)
+        attempt.as_handed_in(self.hand_in?.hand_in)
     }
 }
 
@@ -197,7 +202,8 @@ impl World {
         let centre = &mut self.centre;
         for record in self.logs[node].iter().skip(centre.delivered[node]).take(count) {
             centre.items.apply(&mut centre.remainder, record);
-            let new = FinalHandIn::named_by(record).filter(|new| new.replaces(centre.hand_in));
+            let new = FinalHandIn::named_by(record);
+            let new = new.filter(|new| new.replaces(centre.hand_in, centre.was_restored));
             centre.hand_in = new.or(centre.hand_in);
             centre.delivered[node] += 1;
         }
@@ -208,17 +214,16 @@ impl World {
         let centre = &self.centre;
         let hand_in = centre
             .hand_in
-            .filter(|one| one.may_be_scored(centre.was_restored))?;
-        let draft = centre
-            .sheet()
-            .filter(|draft| draft.under_review().next().is_none())?;
+            .filter(|one| one.may_be_scored(centre.was_restored))?
+            .hand_in;
+        let draft = centre.sheet().filter(|draft| !is_disputed(draft))?;
         let scored = responses(&draft, LatePolicy::InTimeOnly);
         assert_eq!(
             scored, self.receipts[&hand_in.submission],
             "a total is that of a receipt"
         );
         self.totals.push(scored);
-        Some(total::shown_note(hand_in.submission))
+        Some(total::shown_note(hand_in))
     }
 
     /// Delivers everything, and compares each total with the final sheet.
@@ -229,9 +234,13 @@ impl World {
         assert_eq!(self.centre.sheet().is_some(), !self.receipts.is_empty());
         for scored in &self.totals {
             let sheet = self.centre.sheet().unwrap();
-            assert_eq!(sheet.under_review().next(), None);
-            for policy in [LatePolicy::InTimeOnly, LatePolicy::CountLate] {
-                assert_eq!(*scored, responses(&sheet, policy));
+            assert!(!is_disputed(&sheet));
+            assert_eq!(*scored, responses(&sheet, LatePolicy::InTimeOnly));
+            // The examiner can count only what was answered before the hand-in.
+            let handed_in = sheet.submission().unwrap().at;
+            for item in sheet.items.values().filter(|item| item.latest != item.in_time) {
+                let mut versions = item.latest.iter().flat_map(|register| &register.versions);
+                assert!(versions.any(|version| version.at <= handed_in));
             }
         }
     }

@@ -9,7 +9,7 @@ use exams::{edition::Basis, sheet::SheetAttempt};
 use protocol::{
     earlier_code,
     hash::Hash,
-    ids::{CandidateId, SittingId},
+    ids::{AttemptKey, CandidateId, SittingId},
     merge::{LatePolicy, MergedAttempt},
     record::SubmittedBy,
     time::Instant,
@@ -33,6 +33,8 @@ pub(in crate::publish::results) struct LeftOut {
     pub(in crate::publish::results) is_handed_in_by_invigilator: bool,
     /// Whether some answers came under an access code that was replaced.
     pub(in crate::publish::results) has_earlier_code: bool,
+    /// Whether the candidate of an unsupervised test handed in by themselves, and so could see a total.
+    pub(in crate::publish::results) has_final_hand_in: bool,
 }
 
 pub(in crate::publish::results) fn of(
@@ -116,7 +118,12 @@ fn compare(
         }
         let counted = counted.unwrap_or_default();
         let items: BTreeSet<_> = recorded.keys().chain(counted.keys()).collect();
+        let key = AttemptKey {
+            sitting,
+            candidate: id,
+        };
         let one = LeftOut {
+            has_final_hand_in: service.centre.read(|state| state.final_hand_in(key).is_some()),
             hash: Hash::blake3(&serde_json::to_vec(&recorded).map_err(ServiceError::fault)?),
             answers: items
                 .into_iter()

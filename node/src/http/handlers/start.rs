@@ -88,8 +88,13 @@ pub async fn start(
     let epoch = state.merged.epoch().unwrap_or(Epoch::first(claims.device));
     let deadline = state.merged.deadline().unwrap_or(started.deadline);
     let (now, submitted) = (backend.when().at, backend.attempts().receipt(key).await?);
+    // A link for one test must expire, so asking for the receipt does not renew its token.
+    let expires = match (bearer.test, &submitted) {
+        (Some(_), Some(_)) => bearer.expires,
+        _ => backend.token_expires(now, Some(deadline)),
+    };
     let token = Claims {
-        expires: backend.token_expires(now, Some(deadline)),
+        expires,
         code: bearer.code,
         only: bearer.only,
         test: bearer.test,

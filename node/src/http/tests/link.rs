@@ -12,7 +12,7 @@ use protocol::{
 use reqwest::{Method, StatusCode};
 use serde_json::json;
 
-use super::node::{Answer, CANDIDATE, CODE, EXAM, Node, OPENS, paper, send, token_of};
+use super::node::{Answer, CANDIDATE, CODE, EXAM, HOUR_MS, Node, OPENS, paper, send, token_of};
 
 const MARKS: &str = "https://marks.example";
 const LIFE_MS: u64 = 600_000;
@@ -100,6 +100,25 @@ async fn a_link_opens_its_test_alone_and_the_exam_outlives_it() {
     }
     let by_slip = node.signed_in().await;
     assert_eq!(node.get("papers/3/1", &by_slip).await.status, StatusCode::OK);
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn asking_for_the_receipt_does_not_renew_a_links_token() {
+    let directory = tempfile::tempdir().unwrap();
+    let node = with_two_tests(&directory).await;
+    let start = async |token: &str| node.post("sittings/2/start", token, &json!({})).await;
+    let signed_in = token_of(&follow(&node, &sealed(&node, link_to("exam-2"))).await.ok());
+    let attempt = token_of(&start(&signed_in).await.ok());
+    let submission = json!({ "submission": "0".repeat(32), "digest": Hash::sha256(b"").to_string() });
+    node.post("attempt/submit", &attempt, &submission).await.ok();
+
+    // The attempt's token lasts until 12 hours after the deadline, and a renewed one would last for 22 hours.
+    let ten_hours = std::time::Duration::from_millis(10 * HOUR_MS.unsigned_abs());
+    node.clock.advance(ten_hours);
+    let again = token_of(&start(&attempt).await.ok());
+    node.clock.advance(ten_hours);
+    assert_eq!(start(&again).await.status, StatusCode::UNAUTHORIZED);
     node.stop().await;
 }
 

@@ -64,7 +64,7 @@ async fn a_total_follows_the_own_hand_in_and_is_what_counts() -> Result<()> {
     cluster.has_durability("mumbai", "district").await?;
     cluster.peers("mumbai", Line::Cut).await?;
     cluster.has_durability("mumbai", "node").await?;
-    // The other node confirms an answer before the hand-in. In a supervised test it would count.
+    // The other node confirms an answer before the hand-in. It counts only if the examiner says so.
     let mut elsewhere = test.at_other_node(&ravi)?;
     elsewhere.save(&[choice(7, 2, RIGHT)]).await?;
     ravi.save(&[choice(4, 3, WRONG)]).await?;
@@ -75,13 +75,15 @@ async fn a_total_follows_the_own_hand_in_and_is_what_counts() -> Result<()> {
     test.sees_total_of(&elsewhere, &ravi).await?;
     cluster.peers("mumbai", Line::Whole).await?;
 
-    let marks = until("the test is closed", async || {
-        // A repeated closing is refused, and the marks say whether it has worked.
+    let ignore = format!("test decide test-unit {} --ignore", ravi.memory.candidate);
+    until("the test is closed, and holds back Ravi's marks", async || {
+        // A repeated closing is refused, and the decision says whether it has worked.
         let closing = as_examiner(cluster, "test close test-unit", "").await;
-        let marks = as_examiner(cluster, "test marks test-unit", "").await;
-        marks.with_context(|| format!("{closing:?}"))
+        let decided = as_examiner(cluster, &ignore, "").await;
+        decided.with_context(|| format!("{closing:?}"))
     })
     .await?;
+    let marks = as_examiner(cluster, "test marks test-unit", "").await?;
     for client in [&asha, &ravi] {
         let mut rows = marks.as_array().into_iter().flatten();
         let row = rows.find(|row| row["candidate"] == client.memory.candidate.0);

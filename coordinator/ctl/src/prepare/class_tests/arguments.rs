@@ -157,7 +157,7 @@ pub(crate) struct DecideOptions {
     /// The name of somebody whom the list lacks, as after a restore
     #[arg(long, conflicts_with = "ignore")]
     pub(super) name: Option<String>,
-    /// Count them even if they came with a replaced slip, after an invigilator's hand-in, or after the right answers were shown
+    /// Count them even if they came with a replaced slip, after an invigilator's hand-in, or after a total or the right answers were shown
     #[arg(long, conflicts_with = "ignore")]
     pub(super) despite_warning: bool,
 }

@@ -42,6 +42,8 @@ pub(super) struct Board {
     pub(super) logs: Mutex<Vec<(LogId, Watermark, i64)>>,
     /// The keys with which those nodes sign receipts.
     pub(super) node_keys: Vec<ed25519_dalek::SigningKey>,
+    /// The identities with which those nodes open links.
+    pub(super) node_identities: Vec<link::Identity>,
 }
 
 #[track_caller]
@@ -79,7 +81,7 @@ impl Board {
 
     /// Has only the districts and their nodes.
     pub(super) async fn without_accounts(cluster: Cluster) -> Self {
-        let (mut logs, mut node_keys) = (Vec::new(), Vec::new());
+        let (mut logs, mut node_keys, mut node_identities) = (Vec::new(), Vec::new(), Vec::new());
         for district in ["mumbai", "pune"] {
             cluster
                 .post::<Value>("districts", json!({ "name": district }))
@@ -88,12 +90,14 @@ impl Board {
             let node = cluster.join_node(&token).await.unwrap();
             logs.push((node.log, Watermark::default(), 0));
             node_keys.push(node.signing);
+            node_identities.push(node.identity);
         }
         Self {
             http: cluster.http(),
             tokens: [("ops", cluster.context.token.clone())].into(),
             logs: logs.into(),
             node_keys,
+            node_identities,
             cluster,
         }
     }

@@ -17,6 +17,7 @@ mod rulings;
 mod samples;
 mod scope;
 mod targets;
+mod totals;
 mod twins;
 mod unsupervised;
 mod wall;

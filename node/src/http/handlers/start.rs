@@ -89,12 +89,9 @@ pub async fn start(
     let deadline = state.merged.deadline().unwrap_or(started.deadline);
     let (now, submitted) = (backend.when().at, backend.attempts().receipt(key).await?);
     // A link for one test must expire, so asking for the receipt does not renew its token.
-    let expires = match (bearer.test, &submitted) {
-        (Some(_), Some(_)) => bearer.expires,
-        _ => backend.token_expires(now, Some(deadline)),
-    };
+    let kept = (bearer.test.is_some() && submitted.is_some()).then_some(bearer.expires);
     let token = Claims {
-        expires,
+        expires: kept.unwrap_or_else(|| backend.token_expires(now, Some(deadline))),
         code: bearer.code,
         only: bearer.only,
         test: bearer.test,

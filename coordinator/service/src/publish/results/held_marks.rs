@@ -14,6 +14,7 @@ use protocol::{
     exam::ExamId,
     hash::Hash,
     ids::{CandidateId, SittingId},
+    record::SubmittedBy,
     time::Instant,
 };
 use results::{Decisions, Entry, Status};
@@ -162,10 +163,10 @@ fn find(service: &Service, view: &View) -> Result<Holds, ServiceError> {
                 } else if one.has_earlier_code {
                     hold.warning =
                         Some("Some came with a slip that had been replaced, and may be somebody else's.");
-                } else if one.has_final_hand_in {
+                } else if one.handed_in_by == Some(SubmittedBy::Candidate) && state.is_unsupervised(exam) {
                     hold.warning =
                         Some("Their hand-in lacked these answers, and they may have seen its total.");
-                } else if one.is_handed_in_by_invigilator && !is_unlisted {
+                } else if one.handed_in_by == Some(SubmittedBy::Invigilator) && !is_unlisted {
                     hold.warning = Some("The invigilator had handed in for them by then.");
                 }
             }

@@ -9,7 +9,7 @@ use exams::{edition::Basis, sheet::SheetAttempt};
 use protocol::{
     earlier_code,
     hash::Hash,
-    ids::{AttemptKey, CandidateId, SittingId},
+    ids::{CandidateId, SittingId},
     merge::{LatePolicy, MergedAttempt},
     record::SubmittedBy,
     time::Instant,
@@ -30,11 +30,9 @@ pub(in crate::publish::results) struct LeftOut {
     pub(in crate::publish::results) last: Option<Instant>,
     /// Whether its sheet has no name. Up to 0.8.0, a closing wrote such a sheet for somebody whom the list lacked.
     pub(in crate::publish::results) is_nameless: bool,
-    pub(in crate::publish::results) is_handed_in_by_invigilator: bool,
+    pub(in crate::publish::results) handed_in_by: Option<SubmittedBy>,
     /// Whether some answers came under an access code that was replaced.
     pub(in crate::publish::results) has_earlier_code: bool,
-    /// Whether the candidate of an unsupervised test handed in by themselves, and so could see a total.
-    pub(in crate::publish::results) has_final_hand_in: bool,
 }
 
 pub(in crate::publish::results) fn of(
@@ -118,12 +116,7 @@ fn compare(
         }
         let counted = counted.unwrap_or_default();
         let items: BTreeSet<_> = recorded.keys().chain(counted.keys()).collect();
-        let key = AttemptKey {
-            sitting,
-            candidate: id,
-        };
         let one = LeftOut {
-            has_final_hand_in: service.centre.read(|state| state.final_hand_in(key).is_some()),
             hash: Hash::blake3(&serde_json::to_vec(&recorded).map_err(ServiceError::fault)?),
             answers: items
                 .into_iter()
@@ -131,7 +124,7 @@ fn compare(
                 .count(),
             last: loaded.read(|_, attempts| last_answer(&attempts.get(id)?)),
             is_nameless,
-            is_handed_in_by_invigilator: by == Some(SubmittedBy::Invigilator),
+            handed_in_by: by,
             has_earlier_code: loaded.read(|_, attempts| {
                 attempts
                     .get(id)

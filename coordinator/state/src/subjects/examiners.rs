@@ -91,7 +91,7 @@ tables! {
         /// When somebody who could print a test's slips last ceased to run it. New codes for its people remove the row.
         exposed: Table<ExamId, Instant> = Table::new(198_u8),
         /// The tests that were created to need no invigilator.
-        unsupervised: Table<ExamId, ()> = Table::new(73_u8),
+        unsupervised: Table<ExamId, ()> = Table::new(228_u8),
     }
 }
 

@@ -177,7 +177,7 @@ pub(crate) fn golden() -> Golden {
             "cf 00000001, 01 01",
             "d0 000186a1, 01 05 fd45a85ef692bf024c",
             "c6 805a31dee1a2a0d3, 01 c8",
-            "49 805a31dee1a2a0d3, 01",
+            "e4 805a31dee1a2a0d3, 01",
             "df 0001 4c02bf92f65ea845, 01 c8 00",
         ],
     }

@@ -21,8 +21,8 @@ const BYTES_MAX: usize = 50 * 1000;
 /// The script of that.
 const SCRIPT_BYTES_MAX: usize = 35 * 1000;
 
-/// What a plain exam needs beside the first load: this file, and so many bytes.
-const EXAM: &str = "js/parts.js";
+/// The scripts that a plain exam needs beside the first load.
+const EXAM: [&str; 2] = ["js/parts.js", "js/lobby/board_screens.js"];
 const EXAM_BYTES_MAX: usize = 60 * 1000;
 
 /// What is fetched while a candidate waits for the exam: further kinds of questions, other languages, the system check, the
@@ -151,7 +151,7 @@ impl Page {
         let (mut parts, mut rest) = (Vec::new(), Vec::new());
         for name in list.all.keys() {
             let path = format!("{}{name}", self.home);
-            if name == EXAM {
+            if EXAM.contains(&name.as_str()) {
                 parts.push(load(address, &path).await?);
             } else if !self.links.contains(&path) {
                 rest.push(load(address, &path).await?);
@@ -276,7 +276,7 @@ async fn the_page_and_a_paper_of_100_items_come_in_50_kb() -> anyhow::Result<()>
         LATER_BYTES_MAX,
     )?;
     ensure!(
-        parts.len() == 1 && rest.len() > 5,
+        parts.len() == EXAM.len() && rest.len() > 5,
         "{parts:?} {rest:?} are not all"
     );
     Ok(())

@@ -1,5 +1,5 @@
 // What a candidate is told of a problem. Pure.
-import { dayAndHour } from "./lobby/rules.js";
+import { dayAndHour } from "./times.js";
 
 /** @typedef {import("./question/ask.js").Say} Say */
 

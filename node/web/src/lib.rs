@@ -33,6 +33,9 @@ pub const BROWSERS: &str = include_str!("../browsers.txt").trim_ascii_end();
 /// describes it.
 pub const CLASS_WORDS: &str = include_str!("../class_words.json");
 
+/// The name of the document's own texts. For each language it has those for the board, and then those for tests.
+pub const SHELL_TEXTS: &str = "shell.json";
+
 pub const STYLE: &str = "app.css";
 
 /// The name of the service worker's source. It is served at the site's root, with the version and the list of files

@@ -37,7 +37,7 @@ fn candidates_fetch_all_that_is_for_them_and_nothing_else() {
         .map(|file| file.name)
         .filter(|name| !listed.contains(name));
     let (maps, others): (Vec<&str>, Vec<&str>) = others.partition(|name| name.ends_with(".js.map"));
-    assert_eq!(others, ["files.json", PREVIEW, WORKER]);
+    assert_eq!(others, ["files.json", PREVIEW, SHELL_TEXTS, WORKER]);
     assert!(maps.len() > 5, "{maps:?}");
 }
 

@@ -287,11 +287,11 @@ export class Person {
   async hasReceipt() {
     await this.until("receipt");
     const answered = [...this.given.values()].filter((response) => response !== null).length;
-    assert.equal(await this.page.locator("[data-answered]").innerText(), String(answered));
+    assert.equal(await this.page.locator("[data-answered]").textContent(), String(answered));
     await learns(this.page.locator("[data-delivered=true]"));
     this.#end = {
-      reference: await this.page.locator("[data-reference]").innerText(),
-      digest: await this.page.locator("[data-digest]").innerText(),
+      reference: await this.page.locator("[data-reference]").textContent(),
+      digest: await this.page.locator("[data-digest]").textContent(),
     };
   }
 

@@ -48,7 +48,7 @@ async function changesHerAddress(phone, carrier) {
   await asha.goes("next");
   carrier.swallow();
   await asha.answers();
-  await phone.page.locator("[data-safety=device]").waitFor();
+  await phone.page.locator("article [data-safety=device]").waitFor();
   await asha.goes("next");
   carrier.source = "127.0.0.3";
   await carrier.heal();

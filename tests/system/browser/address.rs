@@ -39,11 +39,11 @@ async fn browser_finds_the_exam_from_one_address_and_keeps_it_at_another() -> Re
         .activate(invitation["code"].as_str().context("an invitation")?)
         .await?;
     let exam = Exam::made(6);
-    let hold = async |name: &str, district: &str, list: &str| {
-        hold_test(&cluster, &trainer, &exam, (name, district), list).await
+    let hold = async |name: &str, district: &str, opens: &str, list: &str| {
+        hold_test(&cluster, &trainer, &exam, (name, district, opens), list).await
     };
-    let mumbai = hold("mumbai", "mumbai", "T2,Meera\nT3,Ravi\nT4,Sita").await?;
-    let pune = hold("pune", "pune", "T1,Asha").await?;
+    let mumbai = hold("mumbai", "mumbai", "now", "T2,Meera\nT3,Ravi\nT4,Sita").await?;
+    let pune = hold("pune", "pune", "now", "T1,Asha").await?;
     let sheets = trainer.ctl("test sheet test-pune").await?;
 
     let slips = [pune, mumbai].concat();
@@ -70,7 +70,7 @@ async fn browser_finds_the_exam_from_one_address_and_keeps_it_at_another() -> Re
     browse("portal/address.mjs", "address", &people).await?;
     has_her_marks(&portal, &trainer, &exam).await?;
     browse("portal/link.mjs", "before", &people).await?;
-    hold("moved", "mumbai", "T1,Asha\nT4,Sita").await?;
+    hold("moved", "mumbai", "+3h", "T1,Asha\nT4,Sita").await?;
     browse("portal/link.mjs", "moved", &people).await?;
     let unsupervised = two_taps::plan(&cluster, &trainer).await?;
     browse("portal/two_taps.mjs", "two-taps", &unsupervised).await?;
@@ -146,12 +146,12 @@ async fn make_public(cluster: &Cluster, node: &NodePlan) -> Result<()> {
     .await
 }
 
-/// Opens a test in `district`, and returns its slips with their links, once the district's nodes accept them.
+/// Plans a test in `district`, and returns its slips with their links, once the district's nodes accept them.
 async fn hold_test(
     cluster: &Cluster,
     trainer: &Person<'_>,
     exam: &Exam,
-    (name, district): (&str, &str),
+    (name, district, opens): (&str, &str, &str),
     names: &str,
 ) -> Result<Vec<(SignIn, String)>> {
     let list = cluster.file("names.csv", format!("ID,Name\n{names}\n"))?;
@@ -159,7 +159,7 @@ async fn hold_test(
     let test = format!("--name test-{name} --title Training-{name} --district {district}");
     trainer
         .ctl(&format!(
-            "test create {test} --names {list} --file {paper} --opens now"
+            "test create {test} --names {list} --file {paper} --opens {opens}"
         ))
         .await?;
     let (slips, mut all) = (trainer.ctl(&format!("test slips test-{name}")).await?, Vec::new());

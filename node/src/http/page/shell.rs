@@ -1,6 +1,8 @@
 //! The HTML document at `/`, in the browser's language. It links everything that is needed at the start, so that the
 //! browser fetches those files in parallel.
 
+use std::collections::BTreeMap;
+
 use askama::Template;
 use axum::{
     body::Bytes,
@@ -11,7 +13,6 @@ use base64::{Engine, engine::general_purpose::STANDARD};
 use flate2::{Compression, write::GzEncoder};
 use protocol::{hash::Hash, language::is_right_to_left};
 use serde::Deserialize;
-use serde_json::{Map, Value};
 
 use super::{ASK_AGAIN, Content, Settings, is_unchanged, not_modified, tag_of};
 
@@ -161,14 +162,13 @@ impl Shells {
 }
 
 fn with_words(language: &'static str, wording: Wording) -> Option<(&'static str, ShellTexts)> {
-    let mut words: Map<String, Value> = serde_json::from_slice(page::words(language)?.plain).ok()?;
-    if wording == Wording::Tests {
-        // These are the texts of `test_words.json` that replace others as a whole.
-        let own = words.get("rewordings")?[1]["texts"].as_object()?.clone();
-        words.extend(own);
-    }
-    let words = serde_json::from_value(Value::Object(words))
+    let mut all: BTreeMap<String, [ShellTexts; 2]> = serde_json::from_slice(page::plain(page::SHELL_TEXTS)?)
         .expect("the build of the page checks that each language has every text");
+    let [for_board, for_tests] = all.remove(language)?;
+    let words = match wording {
+        Wording::Board => for_board,
+        Wording::Tests => for_tests,
+    };
     Some((language, words))
 }
 

@@ -1,5 +1,5 @@
 // What the lobby decides. Pure: time and chance come in as arguments.
-import { isIndia, wallClock, zoneLabel } from "../zone.js";
+export { dayAndHour, hourOf, isSameDay } from "../times.js";
 
 /** Sealed papers of a hall are fetched over so long while the opening is far. */
 const SPREAD_MS = 60_000;
@@ -94,41 +94,4 @@ export function wordingOf(sittings) {
  */
 export function paperDelay(opensInMs, random = Math.random) {
   return opensInMs < NEAR_MS ? 0 : random() * SPREAD_MS;
-}
-
-/**
- * Whether two instants are on one day in the installation's zone.
- * @type {(one: number, other: number) => boolean}
- */
-export const isSameDay = (one, other) => dayOf(one) === dayOf(other);
-
-const dayOf = (/** @type {number} */ instant) => wallClock(instant).toLocaleDateString("en", { timeZone: "UTC" });
-
-/**
- * The day and hour of an instant, with latin digits in every language.
- * @param {number} instant
- * @param {string} language
- */
-export function dayAndHour(instant, language) {
-  return formatted(instant, language, { day: "numeric", month: "long", year: "numeric" });
-}
-
-/**
- * The hour alone, as "17:19".
- * @param {number} instant
- */
-export const hourOf = (instant) => formatted(instant, "en", {});
-
-/**
- * The time in the installation's zone. It names that zone on a computer whose own clock shows another zone.
- * @param {number} instant
- * @param {string} language
- * @param {Intl.DateTimeFormatOptions} day
- */
-function formatted(instant, language, day) {
-  const written = (/** @type {Date} */ date, /** @type {string | undefined} */ timeZone) => date.toLocaleString(`${language}-IN-u-nu-latn`, {
-    ...day, timeZone, hour: "2-digit", minute: "2-digit", hourCycle: "h23",
-  });
-  const text = written(wallClock(instant), "UTC");
-  return text === written(new Date(instant), undefined) ? text : `${text} ${isIndia() ? "IST" : zoneLabel()}`;
 }

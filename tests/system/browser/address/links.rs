@@ -19,7 +19,7 @@ pub(super) const VERBOSE: &[(&str, &str)] = &[
     ("PARIKSHA_PORTAL_LOG__FILTER", "trace"),
 ];
 
-/// `teacher` has two open tests in Mumbai, and the link is for `test-mumbai`. Returns the link's secret.
+/// `teacher` has two tests in Mumbai, and the link is for `test-mumbai`. Returns the link's secret.
 pub(super) async fn open_one_test_and_nothing_else(
     cluster: &Cluster,
     portal: &Portal,

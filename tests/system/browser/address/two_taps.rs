@@ -9,13 +9,13 @@ use tests::{
 
 use crate::staff::Person;
 
-const PAPER: &str = "key,stem_mr,a_mr,b_mr
-A,गोदावरी नदी नाशिकमधून वाहते का?,होय,नाही
-A,मुंबई ही महाराष्ट्राची राजधानी आहे का?,होय,नाही
-A,पाणी तापवल्यावर त्याची वाफ होते का?,होय,नाही
-A,त्रिकोणाला तीन बाजू असतात का?,होय,नाही
-A,पृथ्वी सूर्याभोवती फिरते का?,होय,नाही
-A,झाडांना वाढीसाठी प्रकाश लागतो का?,होय,नाही
+const PAPER: &str = "penalty,key,stem_mr,a_mr,b_mr
+0.25,A,गोदावरी नदी नाशिकमधून वाहते का?,होय,नाही
+0.25,A,मुंबई ही महाराष्ट्राची राजधानी आहे का?,होय,नाही
+0.25,A,पाणी तापवल्यावर त्याची वाफ होते का?,होय,नाही
+0.25,A,त्रिकोणाला तीन बाजू असतात का?,होय,नाही
+0.25,A,पृथ्वी सूर्याभोवती फिरते का?,होय,नाही
+0.25,A,झाडांना वाढीसाठी प्रकाश लागतो का?,होय,नाही
 ";
 
 /// Returns the script's people, once Pune's exam server has their papers.
@@ -24,10 +24,12 @@ pub(super) async fn plan(cluster: &Cluster, trainer: &Person<'_>) -> Result<Valu
     let port = cluster.nodes_of("pune")[0].plain.port();
     let http = crowd::patient_http("")?;
     let mut people = Vec::new();
-    for (name, row, opens) in [("open", "T8,लता जाधव", "now"), ("later", "T9,उमा पवार", "+2h")]
-    {
+    for (name, row, opens) in [
+        ("test-open", "T8,लता जाधव", "now"),
+        ("test-later", "T9,उमा पवार", "+2h"),
+    ] {
         let list = cluster.file("names.csv", format!("ID,Name\n{row}\n"))?;
-        let files = format!("--names {list} --file {paper} --penalty 0.25");
+        let files = format!("--names {list} --file {paper}");
         let plan = format!("--district pune --opens {opens} --minutes 30 --unsupervised");
         trainer
             .ctl(&format!(

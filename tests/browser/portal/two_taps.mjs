@@ -34,7 +34,10 @@ class Browser extends Phone {
 
   /** The phone itself speaks English. A browser allows no service worker after a certificate's warning. */
   static async on(device) {
-    const context = await device({ ...PHONE, serviceWorkers: "block" });
+    const context = await device(PHONE);
+    await context.addInitScript(() => {
+      if (navigator.serviceWorker) navigator.serviceWorker.register = () => Promise.reject(new DOMException("untrusted", "SecurityError"));
+    });
     const browser = new Browser(await context.newPage(), "mr");
     browser.session = await context.newCDPSession(browser.page);
     context.on("request", (request) => browser.addresses.push(request.url().split("#")[0], request.headers().referer ?? ""));

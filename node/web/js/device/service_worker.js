@@ -16,7 +16,7 @@ export async function keepOffline() {
     await wait(pause);
     // A browser that allows none (it does not trust the certificate) will not allow one later.
     const isDone = await navigator.serviceWorker.register("/sw.js", { updateViaCache: "none" })
-      .then(isInstalled, (error) => error.name === "SecurityError");
+      .then(isInstalled).catch((error) => error.name === "SecurityError");
     if (isDone) return;
     pause = jittered(retry);
   }

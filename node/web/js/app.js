@@ -9,7 +9,6 @@ import { isTaken, noteMoment, noteSignedIn } from "./device/signed_in.js";
 import { Storage } from "./device/storage.js";
 import { askBeforeLeaving, becomeWriter, otherIsGone } from "./device/tab.js";
 import { Client } from "./district/client.js";
-import { lobbyPause } from "./district/pace.js";
 import { Problem } from "./district/problems.js";
 import { DistrictClock } from "./district/timer.js";
 import { announce, painted, setText } from "./dom.js";
@@ -231,7 +230,6 @@ export class App {
     this.#endVisit();
     const visit = new this.#parts.Visit(this, session);
     this.visit = visit;
-    if (fresh?.lookAgainMs) visit.lobby.at = performance.now() + lobbyPause(fresh.lookAgainMs);
     await this.#readPreferences();
     await visit.enter(fresh);
   }

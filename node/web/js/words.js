@@ -38,12 +38,12 @@ export async function speakerOf(language) {
 }
 
 /**
- * Replaces some texts as a whole, and phrases in all the others. Where several phrases begin at one place, the first counts.
+ * Replaces some texts as a whole, and phrases in all the others. Where several phrases begin at one place, the longest counts.
  * @param {Record<string, string>} words
  * @param {Record<"phrases" | "texts", Record<string, string>>} own
  */
 export function reworded(words, { phrases, texts }) {
-  const pattern = new RegExp(Object.keys(phrases).join("|"), "gu");
+  const pattern = new RegExp(Object.keys(phrases).sort((one, other) => other.length - one.length).join("|"), "gu");
   return Object.fromEntries(Object.entries(words).map(([name, text]) => [name, texts[name] ?? text.replace(pattern, (found) => phrases[found])]));
 }
 

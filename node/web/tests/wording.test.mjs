@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync, readdirSync } from "node:fs";
 import { test } from "node:test";
 import { worded } from "../js/wording.js";
-import { speaker, textsOf } from "../js/words.js";
+import { reworded, speaker, textsOf } from "../js/words.js";
 
 const read = (path) => JSON.parse(readFileSync(new URL(`../${path}`, import.meta.url), "utf8"));
 const GONE = {
@@ -29,3 +29,8 @@ for (const [language, [inAnyTest, unsupervised]] of Object.entries(GONE)) {
     }
   });
 }
+
+test("the longest phrase counts, because the build sorts them", () => {
+  const phrases = { exam: "test", examiner: "examiner" };
+  assert.deepEqual(reworded({ ask: "Ask the examiner about the exam." }, { phrases, texts: {} }), { ask: "Ask the examiner about the test." });
+});

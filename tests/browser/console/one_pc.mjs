@@ -47,7 +47,7 @@ async function printsSlips(teacher) {
   assert.deepEqual(await slipsOf(teacher), slips);
   await teacher.press("Print");
   const pdf = await page.pdf({ format: "A4", path: path("slips.pdf") });
-  assert.equal(pdf.toString("latin1").match(/\/Type \/Page\b/gu).length, 6, "61 slips take six sheets");
+  assert.equal(pdf.toString("latin1").match(/\/Type \/Page\b/gu).length, 7, "61 slips take seven sheets");
   return slips;
 }
 

@@ -55,10 +55,10 @@ const NEAR_MS = 120_000;
  */
 
 /**
- * What a sitting is called. Two exams may each have a sitting "Morning".
- * @param {Pick<Sitting, "title" | "exam_title">} sitting
+ * What a sitting is called. Two exams may each have a sitting "Morning", whereas a test is known by its own title.
+ * @param {Pick<Sitting, "title" | "exam_title" | "test">} sitting
  */
-export const titleOf = (sitting) => (sitting.exam_title ? `${sitting.exam_title}: ${sitting.title}` : sitting.title);
+export const titleOf = ({ title, exam_title: exam, test }) => (exam && !test ? `${exam}: ${title}` : exam || title);
 
 /**
  * Whether the sealed paper of a sitting is still needed at this device.

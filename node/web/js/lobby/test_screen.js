@@ -3,7 +3,7 @@ import { lacksFont } from "../device/fonts.js";
 import { bring } from "../device/page_files.js";
 import { button, h, refill, setText, show } from "../dom.js";
 import { languageName } from "../question/languages.js";
-import { dayAndHour, hourOf, isSameDay, needsPaper } from "./rules.js";
+import { dayAndHour, hourOf, isSameDay, needsPaper, titleOf } from "./rules.js";
 import { ServersNote } from "./servers_note.js";
 import { standingOf } from "./standing.js";
 import { startExam } from "./start_exam.js";
@@ -65,7 +65,7 @@ class TestScreen {
   open() {
     const { visit, sitting } = this;
     const { say, session: { candidate, sittings }, storage: { trouble } } = visit;
-    const name = (/** @type {Sitting} */ each) => each.exam_title || each.title || say("testName");
+    const name = (/** @type {Sitting} */ each) => titleOf(each) || say("testName");
     const others = sittings.filter((each) => each !== sitting && each.test && (needsPaper(each) || each.state === "submitted"));
     const marks = visit.marksUrl();
     const signOut = async () => (await visit.signOut()) || this.tell(say("waitToLeave"));

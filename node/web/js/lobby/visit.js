@@ -9,6 +9,7 @@ import { isStillHere, noteHere } from "../device/confirmed_here.js";
 import { lacksFont } from "../device/fonts.js";
 import { loadAhead } from "../device/load_ahead.js";
 import { bringAll } from "../device/page_files.js";
+import { lobbyPause } from "../district/pace.js";
 import { Problem, reaction, signInNotice } from "../district/problems.js";
 import { Reach } from "../district/reach.js";
 import { announce } from "../dom.js";
@@ -152,6 +153,7 @@ export class Visit {
    */
   async enter(fresh) {
     this.#paperAhead = fresh?.paper;
+    if (fresh?.lookAgainMs) this.lobby.at = performance.now() + lobbyPause(fresh.lookAgainMs);
     if (fresh && this.hasOnlyTests) {
       keepCode(fresh.code ?? null);
       await leaveUnlisted(this);

@@ -18,7 +18,7 @@ const PICTURES = process.env.PARIKSHA_PICTURES;
 /** 400 kbit/s and 400 ms. */
 const SLOW_LINE = { offline: false, latency: 400, downloadThroughput: 50_000, uploadThroughput: 50_000 };
 /** From the link to the first question, with 300 bytes for each response's headers. */
-const BYTES_MAX = 95_000;
+const BYTES_MAX = 88_000;
 /** The page ignores a second tap at the same place within 400 ms. */
 const AFTER_TAP_MS = 450;
 /** Admit card, board, hall and invigilator. */

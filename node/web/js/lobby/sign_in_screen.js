@@ -1,8 +1,8 @@
 // Signing in: candidate number and access code.
 import { noteSignOut } from "../device/last_sign_in.js";
+import { plainDigits } from "../digits.js";
 import { Problem, backOff } from "../district/problems.js";
 import { button, h, setText, show } from "../dom.js";
-import { plainDigits } from "../question/response.js";
 import { wait } from "../waiting.js";
 import { CLASS_WORDS } from "../words.js";
 

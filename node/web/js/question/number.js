@@ -1,6 +1,7 @@
 // Numbers as people type them: a field for one, and what is meant by what stands in it. A node takes digits with a point alone.
+import { plainDigits } from "../digits.js";
 import { button, h, setText } from "../dom.js";
-import { NUMBER_CHARS_MAX, plainDigits } from "./response.js";
+import { NUMBER_CHARS_MAX } from "./response.js";
 import { pageLanguage } from "./voice.js";
 
 /** @import {ItemResponse} from "./response.js" */

@@ -1,6 +1,6 @@
 // A certificate's number and check code as people type them, and what their check can end in. Pure.
 import { codeProblem, plainCode } from "../../../../../node/web/js/lobby/sign_in_screen.js";
-import { plainDigits } from "../../../../../node/web/js/question/response.js";
+import { plainDigits } from "../../../../../node/web/js/digits.js";
 
 /**
  * @import {CertificateCheck, CertificateStatus, CompletionCheck} from "../api.js"

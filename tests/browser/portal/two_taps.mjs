@@ -22,7 +22,7 @@ const BYTES_MAX = 88_000;
 /** The page ignores a second tap at the same place within 400 ms. */
 const AFTER_TAP_MS = 450;
 /** Admit card, board, hall and invigilator. */
-const NOT_IN_A_TEST = /प्रवेशपत्र|मंडळ|कक्ष|पर्यवेक्षक/u;
+const NOT_IN_A_TEST = /admit card|प्रवेशपत्र|मंडळ|कक्ष|पर्यवेक्षक/u;
 
 const fragmentOf = ({ link }) => `${new URL(link).hash.replace(/&l=\w+/u, "")}&l=mr`;
 const atServer = (person) => `https://${PUNE.host}/${fragmentOf(person)}`;
@@ -58,7 +58,8 @@ class Browser extends Phone {
   async sees(name, selector) {
     const { page } = this;
     await page.locator(selector).waitFor();
-    assert.equal(await page.locator("html").getAttribute("lang"), "mr");
+    // Whoever comes after a sign-out finds the phone's own language.
+    if (name !== "sign-in") assert.equal(await page.locator("html").getAttribute("lang"), "mr");
     assert.doesNotMatch(await page.locator("body").innerText(), NOT_IN_A_TEST, name);
     await this.looks(name);
     for (const language of PICTURES ? ["en", "hi", "ur", "mr"] : []) {

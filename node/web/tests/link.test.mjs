@@ -34,7 +34,7 @@ test("a link is passed on once, and only to addresses that a server named", () =
   assert.equal(next, `https://pune.example/#${SLIP}&via=exam`);
   assert.equal(wayOn(linkIn(new URL(next).hash), elsewhere, ""), null);
   assert.equal(wayOn(linkIn(`#${SLIP}`), {}, "https://messenger.example/"), null);
-  assert.equal(wayOn(linkIn(`#${SLIP}&via=go`), {}, `${MARKS}/`), `${MARKS}/#${SLIP}`);
+  assert.equal(wayOn(linkIn(`#${SLIP}&via=go`), {}, `${MARKS}/`), `${MARKS}/#${SLIP}&refused=1`);
   assert.equal(wayOn(linkIn("#d=2&t=00ff&via=go"), { marks_url: MARKS }, MARKS), null, "a link for one test opens no marks");
 });
 

@@ -32,6 +32,11 @@ async function findsNoServer(phone) {
   await phone.looks("no-marks-yet");
 }
 
+async function hasAnOldCode(phone) {
+  await phone.page.goto(inLanguage({ link: SITA.link.replace(/c=\w+/u, `c=${ASHA.code.replaceAll("-", "")}`) }, phone.language));
+  await phone.shows("link.refused");
+}
+
 async function seesHerMarks(phone) {
   const { page } = phone;
   await page.goto(inLanguage(ASHA, "en"));
@@ -67,7 +72,7 @@ async function tell(stories) {
 }
 
 inStep("before", "a link leads past a dead server to her test, or to her marks", () => tell([
-  ["en", (phone) => reachesHerTest(phone, SITA, "Training-mumbai")], ["ur", findsNoServer], ["en", seesHerMarks],
+  ["en", (phone) => reachesHerTest(phone, SITA, "Training-mumbai")], ["ur", findsNoServer], ["mr", hasAnOldCode], ["en", seesHerMarks],
 ]));
 
 inStep("moved", "her old link leads to her new district", () => tell([["en", (phone) => reachesHerTest(phone, ASHA, "Training-moved")]]));

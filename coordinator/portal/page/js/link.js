@@ -11,6 +11,9 @@ import { keep, keepLanguage, kept } from "./storage.js";
  * @import {Visit} from "./visit.js"
  */
 
+/** Whether an exam server has refused the link's code. */
+let wasRefused = false;
+
 /**
  * Erases a link from the address, and gives its number and code to `visit`. Returns the link's language if the page has it.
  * @param {Visit} visit
@@ -25,6 +28,7 @@ export function takeLink(visit) {
   if (!Number.isInteger(number) || !/^\w+$/u.test(code)) return undefined;
   if (visit.isOver || visit.who?.number !== number || visit.who.code !== code) visit.signOut();
   visit.link = { number, code };
+  wasRefused = fields.has("refused");
   if (!Object.hasOwn(NAMES, language)) return undefined;
   keepLanguage(language);
   return language;
@@ -45,10 +49,14 @@ export async function followLink(view, who) {
       visit.signOut();
       shell.redraw();
     };
+    const other = button("other", say("link.other"), leave);
+    if (wasRefused) {
+      return view.show(outcome("plain", h("h1", {}, say("link.refused")), h("p", {}, say("link.newCode")), h("p", {}, say("link.refusedAsk"))), other);
+    }
     return view.show(
       outcome("plain", h("h1", {}, say("link.waiting")), h("p", {}, say("link.waitingWhy")),
         button("again", say("link.again"), shell.redraw, { class: "main" })),
-      h("p", { class: "hint" }, say("link.newCode")), button("other", say("link.other"), leave), districts(view));
+      h("p", { class: "hint" }, say("link.newCode")), other, districts(view));
   }
   return shell.redraw();
 }

@@ -68,7 +68,8 @@ export function wayOn(link, reply, referrer) {
   // Two servers that name each other must not pass her back and forth.
   if (reply.exam_url?.startsWith("https://") && via !== "exam") return `${reply.exam_url}/#${fragment}&via=exam`;
   const marks = marksOf(link, reply, referrer);
-  return marks && !hasTestHere(reply) ? `${marks}#${fragment}` : null;
+  // After a refusal the portal must not tell her to wait for marks, because her test may be open under a new code.
+  return marks && !hasTestHere(reply) ? `${marks}#${fragment}${reply.sittings ? "" : "&refused=1"}` : null;
 }
 
 /**

@@ -61,7 +61,9 @@ async function controlsOf(page) {
 /** Asserts that the question, read in `language`, is heard as it is seen. */
 export async function isHeardAsSeen(page, language) {
   const controls = await controlsOf(page);
-  const drawn = await page.locator("fieldset[data-item] :is(input, select, option, textarea, button):not([hidden])").count();
+  // Only a touch screen shows the key for a number's sign.
+  const shown = "fieldset[data-item] :is(input, select, option, textarea, button):not([hidden], .minus), fieldset[data-item] .minus:visible";
+  const drawn = await page.locator(shown).count();
   assert.equal(controls.length, drawn, "every control is in the tree");
   for (const control of controls) {
     const { role, name, value, states, groups, seen } = control;

@@ -50,7 +50,9 @@ test("a filter damages three of ten files once: the page comes up, and the exam 
     const isAgain = seen.has(path);
     seen.add(path);
     // The second copy of the script that mends the rest is the one that comes.
-    return isAgain || path.includes("~") ? undefined : Object.keys(HARMS)[seen.size % EVERY];
+    if (isAgain || path.includes("~")) return undefined;
+    // That script has no hash, so a browser would run half of it and report a syntax error.
+    return path.endsWith("/first.js") ? "lose" : Object.keys(HARMS)[seen.size % EVERY];
   };
   await filtered(harmOf, async (device, asked) => {
     const person = await Person.at(await device(), somebodyAt(NODE));

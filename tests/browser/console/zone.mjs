@@ -72,7 +72,8 @@ async function hallCode() {
 async function handsIn(person) {
   const from = Date.now();
   await telling(person.page, () => person.until("receipt"));
-  const text = await person.page.locator("dl[data-view=receipt]").innerText();
+  // A test's receipt has these facts folded.
+  const text = await person.page.locator("dl[data-view=receipt]").textContent();
   shows(text, ...minutesSince(from).map((ms) => `${date(ms, "long")} at ${clock(ms)}:`));
   shows(text, LABEL);
 }

@@ -130,7 +130,7 @@ impl Help {
     pub(super) fn flag(&self, flag: &str) -> Option<&Entry> {
         self.entries
             .iter()
-            .find(|entry| entry.name.split([' ', ',']).any(|word| word == flag))
+            .find(|entry| entry.name.split([' ', ',', '[']).any(|word| word == flag))
     }
 
     /// Finds hidden flags too. The command never runs: if the flag takes the first `--help` as its value, the second remains.

@@ -15,12 +15,12 @@ const PHONE = { width: 360, height: 640 };
 const ENLARGED = [{ width: 640, height: 360 }, { width: 320, height: 256 }];
 const RULES = { runOnly: { type: "tag", values: ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"] } };
 /** The file mixes its sections. */
-const PAPER = `section,stem,a,b,key
-Rivers,Which river flows through Nashik?,Godavari,Krishna,A
-Winter,Which month is colder in Pune?,January,May,A
-Rivers,Which river flows through Sangli?,Krishna,Tapi,A
-Winter,Which town has snow?,Shimla,Panaji,A
-Numbers,What is 3 minus 8?,,,-5
+const PAPER = `section,stem,a,b,key,kind
+Rivers,Which river flows through Nashik?,Godavari,Krishna,A,
+Winter,Which month is colder in Pune?,January,May,A,
+Rivers,Which river flows through Sangli?,Krishna,Tapi,A,
+Winter,Which town has snow?,Shimla,Panaji,A,
+Numbers,What is 3 minus 8?,,,-5,number
 `;
 
 async function isAccessible(page, where) {

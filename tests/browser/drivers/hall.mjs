@@ -105,6 +105,17 @@ export const tellOfNobody = () => writeFileSync(hall.told, "[]");
 /** What the board does by `parikshactl`; gives the JSON of its answer. */
 export const board = async (...words) => JSON.parse((await run(hall.program, ["--data", hall.data, "ctl", "--json", ...words])).stdout || "null");
 
+/** Adds and activates an examiner's account. Returns a function that is like `board`, and acts for her. */
+export async function newExaminer(name) {
+  await board("account", "add", name, "--examiner");
+  const { code } = await board("account", "invitation", name);
+  const ctl = (...words) => run(hall.program, ["--data", hall.data, "ctl", "--json", "--token-file", fileWith(`${name}.token`), ...words]);
+  const activating = ctl("account", "activate", name);
+  activating.child.stdin.end(`${code}\nthe monsoon came late to Satara\n`);
+  await activating;
+  return async (...words) => JSON.parse((await ctl(...words)).stdout);
+}
+
 /** A file beside the hall's own; gives its path. */
 export function fileWith(name, text) {
   const path = `${hall.told}.${name}`;

@@ -1,5 +1,5 @@
 // An unsupervised test for scripts that have a hall (hall.mjs).
-import { DISTRICT, NODE, addressOf, board, fileWith } from "./hall.mjs";
+import { DISTRICT, NODE, addressOf, board, fileWith, newExaminer } from "./hall.mjs";
 import { eventually } from "./waiting.mjs";
 
 /**
@@ -11,8 +11,9 @@ export async function plansTest(name, person, paper) {
   await board("sitting", "change", String(id), "--cancel", "--districts", DISTRICT, "--reason", "A test is held", "--yes");
   const files = ["--names", fileWith(`${name}-names.csv`, `Name\n${person}\n`), "--file", fileWith(`${name}.csv`, paper)];
   const plan = ["--district", DISTRICT, "--opens", "now", "--minutes", "30", "--unsupervised"];
-  await board("test", "create", "--name", name, "--title", "Science", ...files, ...plan);
-  const [slip] = await board("test", "slips", name);
+  const examiner = await newExaminer("Trainer");
+  await examiner("test", "create", "--name", name, "--title", "Science", ...files, ...plan);
+  const [slip] = await examiner("test", "slips", name);
   await eventually("the node offers the test", async () => {
     const body = JSON.stringify({ candidate: Number(slip.number), access_code: slip.access_code });
     const response = await fetch(`${addressOf(NODE)}api/v1/sign-in`, { method: "POST", headers: { "Content-Type": "application/json" }, body });

@@ -12,8 +12,8 @@ export async function plansTest(name, person, paper) {
   const files = ["--names", fileWith(`${name}-names.csv`, `Name\n${person}\n`), "--file", fileWith(`${name}.csv`, paper)];
   const plan = ["--district", DISTRICT, "--opens", "now", "--minutes", "30", "--unsupervised"];
   const examiner = await newExaminer("Trainer");
-  await examiner("test", "create", "--name", name, "--title", "Science", ...files, ...plan);
-  const [slip] = await examiner("test", "slips", name);
+  await examiner("test", "create", "--name", `test-${name}`, "--title", "Science", ...files, ...plan);
+  const [slip] = await examiner("test", "slips", `test-${name}`);
   await eventually("the node offers the test", async () => {
     const body = JSON.stringify({ candidate: Number(slip.number), access_code: slip.access_code });
     const response = await fetch(`${addressOf(NODE)}api/v1/sign-in`, { method: "POST", headers: { "Content-Type": "application/json" }, body });

@@ -122,14 +122,16 @@ async function submits(desk) {
   await reads(listener, new RegExp(await page.locator("[data-reference]").innerText(), "u"));
 }
 
-/** Tabs to the first option, and goes on with the arrow key until `option` is chosen. A test shuffles its options. */
-async function chooses({ page, listener }, option) {
+/** Tabs to the first option, reads on to the second, and chooses that. Returns its text, because a test shuffles its options. */
+async function choosesTheSecond({ page, listener }) {
+  const option = (await page.locator("label:has([type=radio])").nth(1).innerText()).trim();
   listener.step(`Chooses "${option}"`);
   await listener.pressUntil("Tab", /radio button/u);
-  const wanted = page.getByRole("radio", { name: option });
-  await listener.press((await wanted.evaluate((input) => input === document.activeElement)) ? "space" : "Right");
+  await listener.pressUntil("Down", new RegExp(option, "u"));
+  await listener.press("space");
   await page.getByRole("status").getByText("Saved", { exact: true }).waitFor();
   await listener.hears("Saved");
+  return option;
 }
 
 async function marksInTheMenu({ listener }) {
@@ -151,7 +153,7 @@ async function sitsTest(desk, link) {
   await listener.hears(/Science.*/u);
   await presses(desk, "Start", "Question 1 of 2");
   await reads(listener, /Which river flows through Nashik/u);
-  await chooses(desk, "Godavari");
+  const marks = (await choosesTheSecond(desk)) === "Godavari" ? 1 : 0;
   await marksInTheMenu(desk);
   await presses(desk, "Next", "Question 2 of 2");
   await presses(desk, "Finish", "Submit your test?");
@@ -159,7 +161,7 @@ async function sitsTest(desk, link) {
   await reads(listener, /This is final/u);
   await presses(desk, "Submit", "Your test is submitted");
   await page.locator("[data-total=ready]").waitFor();
-  await listener.hears("Your provisional total 1 out of 2");
+  await listener.hears(`Your provisional total ${marks} out of 2`);
 }
 
 test("a test is sat by ear, from the link to the total", async () => {

@@ -93,7 +93,7 @@ fn of_subject<'a>(state: &State, service: &'a Service, command: &'a SubjectComma
             .preview(closings::preview(service, *exam))
             .needs(conditions::require_over(service, *exam, sittings.clone()))
             .needs(async move {
-                deliveries::await_confirmations(service, |id, _| sittings.contains(&id)).await;
+                deliveries::await_confirmations(service, sittings, None).await;
                 conditions::require_nodes_after_restore(service).await
             })
             .needs(crate::publish::scale::require_current(

@@ -66,7 +66,7 @@ impl Handler for PreviewClosing {
 
 pub(crate) async fn preview(service: &Service, exam: ExamId) -> Result<ClosingPreview, ServiceError> {
     let sittings = unclosed(service, exam);
-    deliveries::await_confirmations(service, |id, _| sittings.contains(&id)).await;
+    deliveries::await_confirmations(service, &sittings, None).await;
     let (nodes, outstanding) = reconciliation::missing(service, &sittings).await;
     let refusal = match conditions::require_over(service, exam, sittings.clone()).await {
         Ok(()) => None,

@@ -7,7 +7,10 @@
 mod carried;
 pub(crate) mod confirmer;
 
-use std::{collections::BTreeMap, time::Duration};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
 
 use cluster::sessions::NodeSession;
 use ops_api::{
@@ -154,14 +157,22 @@ fn is_heard(state: &State, sessions: &Sessions, node: NodeId, now: Instant) -> b
 }
 
 /// Waits briefly for the delivery confirmations that connected nodes are about to send, so that a decision is not taken
-/// a second too early. Only sittings and sites that satisfy `is_wanted` are considered.
-pub(crate) async fn await_confirmations(service: &Service, is_wanted: impl Fn(SittingId, Site) -> bool) {
+/// a second too early. It looks only at `sittings`, because a round's thousand tests each call it, and only at `site` if
+/// one is given.
+pub(crate) async fn await_confirmations(
+    service: &Service,
+    sittings: &BTreeSet<SittingId>,
+    site: Option<Site>,
+) {
     let (sessions, asked) = (heartbeats::all_sessions(service).await, service.now());
     let is_coming = |state: &State| {
         let soon = service.now().plus_ms(CLOCK_MARGIN_MS);
-        state.unsettled_sittings().any(|original| {
+        let mut originals = sittings
+            .iter()
+            .filter_map(|id| state.original_of(*id).ok().filter(|one| one.id == *id));
+        originals.any(|original| {
             let all = state.shortfalls(original, |terms| {
-                terms.opens() <= asked && is_wanted(original.id, terms.site)
+                terms.opens() <= asked && site.is_none_or(|site| site == terms.site)
             });
             all.iter().any(|one| {
                 one.due.max(state.busy_until(original.id, one.terms.site)) <= soon
@@ -187,7 +198,8 @@ pub(crate) async fn why_disk_is_needed(service: &Service, node: NodeId) -> Optio
     let site = service
         .centre
         .read(|state| state.member_node(node).and(state.site_of_node(node)))?;
-    await_confirmations(service, |_, at| at == site).await;
+    let unsettled = |state: &State| state.unsettled_sittings().map(|one| one.id).collect();
+    await_confirmations(service, &service.centre.read(unsettled), Some(site)).await;
     let (sessions, now) = (heartbeats::all_sessions(service).await, service.now());
     service.centre.read(|state| {
         let is_silent = !is_heard(state, &sessions, node, now);

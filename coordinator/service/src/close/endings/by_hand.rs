@@ -54,7 +54,7 @@ async fn require_ready(service: &Service, exam: ExamId, without_missing: bool) -
     let own: BTreeSet<_> = service
         .centre
         .read(|state| state.unclosed_sittings(exam).map(|one| one.id).collect());
-    deliveries::await_confirmations(service, |id, _| own.contains(&id)).await;
+    deliveries::await_confirmations(service, &own, None).await;
     let waits = Waits::of(service, exam).await?;
     let missing = waits
         .all

@@ -275,7 +275,7 @@ async fn absentees(service: &Service, exam: &Exam) -> Result<BTreeSet<CandidateI
         })
         .await?;
         // Nobody counts as absent while their site has not delivered.
-        crate::exam_day::deliveries::await_confirmations(service, |id, _| id == original.id).await;
+        crate::exam_day::deliveries::await_confirmations(service, &[original.id].into(), None).await;
         let undelivered = service
             .centre
             .read(|state| shortfalls::undelivered_candidates(state, original, now));

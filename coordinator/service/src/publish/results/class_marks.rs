@@ -1,7 +1,7 @@
 //! Shows a class its marks. With the answers, that publishes them and schedules the publication, and a step that is
 //! already done is skipped. Marks only are an act of their own, because each proof of a publication contains the key.
 
-use std::collections::HashSet;
+use std::collections::{BTreeSet, HashSet};
 
 use exams::Stage;
 use ops_api::{
@@ -212,10 +212,10 @@ async fn prepare(service: &Service, name: &str, showing: &Showing) -> Result<Exa
     }
     // A node confirms an early end of the test a moment later. Wait for that, because marks signed before it would be
     // outdated at once.
-    let own: HashSet<_> = service
+    let own: BTreeSet<_> = service
         .centre
         .read(|state| state.originals_in(exam).map(|one| one.id).collect());
-    deliveries::await_confirmations(service, |id, _| own.contains(&id)).await;
+    deliveries::await_confirmations(service, &own, None).await;
     super::held_marks::keeper::store(service, exam).await?;
     questions::rulings::write_keys(service, exam).await?;
     Ok(exam)

@@ -151,6 +151,8 @@ async function theTexts(expert) {
 }
 
 async function theExpertAnswers(expert) {
+  // The account was suspended until the officers confirmed it, and a refresh in that moment leaves a refusal on the screen.
+  await expert.page.goto("/");
   await expert.go("Exams", "Teacher", /^Objections$/u);
   await expert.look("objections");
   await expert.follow("See the questions");

@@ -67,8 +67,18 @@ fn print_start(history: &History) {
         .args(["ten_years_of", "--nocapture"])
         .env(START_FROM_STDIN, "1");
     let mut child = command.stdin(process::Stdio::piped()).spawn().unwrap();
-    let bytes = codec::encode_large(&stored(history)).unwrap();
-    child.stdin.take().unwrap().write_all(&bytes).unwrap();
+    let (mut stdin, mut stored) = (child.stdin.take().unwrap(), stored(history));
+    // All rows together exceed the codec's limit, and no coordinator reads them as one value.
+    let rows = std::mem::take(&mut stored.1);
+    let head = codec::encode_large(&stored).unwrap();
+    println!("directories and summaries: {} MB", head.len() / 1_000_000);
+    let rows = rows.iter().map(|row| codec::encode_large(row).unwrap());
+    for piece in std::iter::once(head).chain(rows) {
+        stdin
+            .write_all(&[&piece.len().to_le_bytes()[..], &piece].concat())
+            .unwrap();
+    }
+    drop(stdin);
     assert!(child.wait().unwrap().success());
 }
 
@@ -76,7 +86,14 @@ fn print_start(history: &History) {
 fn measure_start() {
     let mut bytes = Vec::new();
     std::io::copy(&mut std::io::stdin(), &mut bytes).unwrap();
-    let stored: Stored = codec::decode_large(&bytes).unwrap();
+    let mut rest = bytes.as_slice();
+    let mut pieces = std::iter::from_fn(|| {
+        let (length, after) = rest.split_first_chunk()?;
+        rest = after;
+        rest.split_off(..usize::from_le_bytes(*length))
+    });
+    let mut stored: Stored = codec::decode_large(pieces.next().unwrap()).unwrap();
+    stored.1 = pieces.map(|row| codec::decode_large(row).unwrap()).collect();
     let (before_kb, mut took) = (resident_kb(), Duration::ZERO);
     let disk: Arc<dyn RowSource> = Arc::new(paging::Disk::default());
     let state = timed(&mut took, || start(&stored, &disk));

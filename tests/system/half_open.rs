@@ -38,7 +38,7 @@ const SLOW_PHONES: usize = 100;
 const SIGN_INS_AT_ONCE: usize = 20;
 
 /// What the node's process may grow by for the stalled handshakes and the silent connections.
-const GROWTH_KB_MAX: u64 = 60 * 1024;
+const GROWTH_KB_MAX: u64 = 40 * 1024;
 
 /// A TLS record that says it is 512 bytes long, and its first byte.
 const BEGINNING: [u8; 6] = [0x16, 0x03, 0x01, 0x02, 0x00, 0x01];

@@ -1,12 +1,16 @@
 //! Keeps a round's key and answers from officers and auditors while later slots still sit the same questions. Each test
 //! of a round closes by itself, so its closing alone would unseal them too early.
 
+use std::{cell::LazyCell, collections::BTreeSet};
+
 use ops_api::{
     Operation, Parameters, Permission, PersonalData, Spec,
     access::{examiners::TRAINERS_OPERATIONS, named::Named},
     publish::class_marks::ListExplanations,
 };
-use protocol::{deadline::UNSUPERVISED_GRACE_MS, exam::ExamId, sitting::Sitting, time::Instant};
+use protocol::{
+    deadline::UNSUPERVISED_GRACE_MS, exam::ExamId, ids::SittingId, sitting::Sitting, time::Instant,
+};
 use state::State;
 
 use crate::{Caller, ServiceError};
@@ -23,7 +27,9 @@ pub(crate) fn check(
     }
     let all = parameters.0.iter();
     let mut tests = all.flat_map(|(name, value)| named_tests(state, name, value));
-    if tests.any(|test| state.sheets_root(test).is_some() && is_round_running(state, test, now)) {
+    let running = LazyCell::new(|| sittings(state, now));
+    let is_running = |test| state.sittings_in(Some(test)).any(|one| running.contains(&one.id));
+    if tests.any(|test| state.sheets_root(test).is_some() && is_running(test)) {
         return Err(ServiceError::forbidden(
             "others in this round can still answer these questions, so only its managers see the key and the answers; try again when the round is over",
         ));
@@ -54,17 +60,33 @@ fn named_tests(state: &State, name: &str, value: &str) -> Vec<ExamId> {
     }
 }
 
-/// Whether somebody may still answer in a test of the round that `test` belongs to. A test that nobody sat is never
-/// closed, so its time decides.
-fn is_round_running(state: &State, test: ExamId, now: Instant) -> bool {
-    let Some((programme, own)) = state.programme_of(test).zip(state.round_test(test)) else {
-        return false;
-    };
-    let tests = state.tests_of_round(programme, own.round);
-    let mut unclosed = tests.flat_map(|exam| state.unclosed_sittings(exam));
-    unclosed.any(|one| {
+/// Returns every sitting of the rounds in which somebody may still answer. A test that nobody sat is never closed, so its
+/// time decides.
+pub(crate) fn sittings(state: &State, now: Instant) -> BTreeSet<SittingId> {
+    let may_be_answered = |one: &&Sitting| {
         let overrun_ms = i64::from(one.duration_ms) + UNSUPERVISED_GRACE_MS;
-        state.all_terms(one).any(|terms| terms.takes_place())
+        !state.is_closed(one.id)
+            && state.all_terms(one).any(|terms| terms.takes_place())
             && now < state.last_close(one).plus_ms(overrun_ms)
-    })
+    };
+    let open = state
+        .active_sittings()
+        .filter(may_be_answered)
+        .filter_map(Sitting::exam);
+    let rounds: BTreeSet<_> = open
+        .filter_map(|exam| Some((state.programme_of(exam)?, state.round_test(exam)?.round)))
+        .collect();
+    let tests = rounds
+        .into_iter()
+        .flat_map(|(programme, round)| state.tests_of_round(programme, round));
+    tests
+        .flat_map(|exam| state.sittings_in(Some(exam)))
+        .map(|one| one.id)
+        .collect()
+}
+
+/// Like [`State::are_answers_sealed`], but also while the sitting's round runs. It is for operations that name no test,
+/// which [`check`] cannot judge.
+pub(crate) fn are_answers_sealed(state: &State, sitting: SittingId, now: Instant) -> bool {
+    state.are_answers_sealed(sitting) || sittings(state, now).contains(&sitting)
 }

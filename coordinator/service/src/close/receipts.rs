@@ -13,8 +13,8 @@ use protocol::{
 
 use self::later::LaterAnswers;
 use crate::{
-    Caller, Handler, Service, ServiceError, blocking, mark::stored_scores::warnings, query::policy_name,
-    verdicts,
+    Caller, Handler, Service, ServiceError, access::running_rounds, blocking, mark::stored_scores::warnings,
+    query::policy_name, verdicts,
 };
 
 impl Handler for CheckReceipt {
@@ -43,6 +43,7 @@ impl Handler for CheckReceipt {
                 (&signed, endorsement.as_ref()),
                 contradicted,
                 &later,
+                service.now(),
             )
         });
         if let Some(set) = service
@@ -70,11 +71,12 @@ fn answer(
     (signed, endorsement): (&SignedReceipt, Option<&SignedEndorsement>),
     contradicted: bool,
     later: &LaterAnswers,
+    now: protocol::time::Instant,
 ) -> ReceiptAnswer {
     let receipt = &signed.receipt;
     let mut differences = Vec::new();
     let genuine = is_endorsed(state, signed, endorsement) || is_genuine(state, signed, &mut differences);
-    let is_sealed = state.are_answers_sealed(receipt.attempt.sitting);
+    let is_sealed = running_rounds::are_answers_sealed(state, receipt.attempt.sitting, now);
     // While answers are sealed, compare only genuine receipts. A forged one could be used to test a guess at somebody's
     // answers.
     let may_compare = genuine || !is_sealed;

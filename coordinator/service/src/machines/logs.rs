@@ -23,7 +23,9 @@ use protocol::{
 };
 
 use crate::{
-    Caller, Handler, Remedy, Service, ServiceError, blocking,
+    Caller, Handler, Remedy, Service, ServiceError,
+    access::running_rounds,
+    blocking,
     machines::{districts, heartbeats},
     query,
 };
@@ -90,18 +92,22 @@ fn listed(
 impl Handler for ListForks {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         let log = log_id(&self.log)?;
-        Ok(service
-            .centre
-            .read(|state| state.forks(log).map(|fork| fork_row(state, fork)).collect()))
+        Ok(service.centre.read(|state| {
+            let running = running_rounds::sittings(state, service.now());
+            state
+                .forks(log)
+                .map(|fork| fork_row(state, fork, &running))
+                .collect()
+        }))
     }
 }
 
-fn fork_row(state: &state::State, fork: &state::Fork) -> ForkRow {
+fn fork_row(state: &state::State, fork: &state::Fork, running: &BTreeSet<SittingId>) -> ForkRow {
     let frame = Frame::parse(fork.bytes.clone()).ok();
     let is_sealed = frame
         .iter()
         .flat_map(answered_sittings)
-        .any(|id| state.are_answers_sealed(id));
+        .any(|id| state.are_answers_sealed(id) || running.contains(&id));
     ForkRow {
         at: fork.at.0,
         by: fork.by.clone(),
@@ -146,7 +152,9 @@ fn require_no_sealed_answers(
     from: Sequence,
     to: Sequence,
 ) -> Result<(), ServiceError> {
-    let sealed = service.centre.read(|state| state.sealed_sittings_in(&log));
+    let sealed = service
+        .centre
+        .read(|state| &state.sealed_sittings_in(&log) | &running_rounds::sittings(state, service.now()));
     if sealed.is_empty() {
         return Ok(());
     }
@@ -157,7 +165,7 @@ fn require_no_sealed_answers(
             }
             if let Some(sitting) = answered_sittings(&frame).intersection(&sealed).next() {
                 return Err(ServiceError::forbidden(format!(
-                    "log {log} has answers to sitting {sitting} from sequence {} on, which stay sealed until that sitting's exam is closed; ask again then, or for earlier frames only",
+                    "log {log} has answers to sitting {sitting} from sequence {} on, which stay sealed until that sitting's exam is closed, and any round that it belongs to is over; ask again then, or for earlier frames only",
                     frame.first()
                 )));
             }

@@ -18,6 +18,7 @@ use state::{Ruling, ScriptId, State};
 use super::CandidateExport;
 use crate::{
     ServiceError,
+    access::running_rounds,
     mark::{scripts::Scripts, sitting_key},
     prepare::candidates::exams,
     query, verdicts,
@@ -36,7 +37,7 @@ impl CandidateExport {
             (
                 exams::of(state, id, Some(sitting), service.now()),
                 attempts.get(id),
-                state.are_answers_sealed(sitting),
+                running_rounds::are_answers_sealed(state, sitting, service.now()),
             )
         });
         let mut data = SittingData {
@@ -51,7 +52,7 @@ impl CandidateExport {
         };
         if is_sealed {
             self.left_out.push(format!(
-                "The answers in sitting {sitting} are sealed until the closing. Export again afterwards."
+                "The answers in sitting {sitting} are sealed until the closing, or in a round until that is over. Export again afterwards."
             ));
             return Ok((day, data));
         }

@@ -127,6 +127,23 @@ async fn the_key_waits_for_the_evening_slot(stage: &Stage, closed: &Value) {
             refused(stage.board.get(reader, &path).await, "can still answer");
         }
     }
+    let log = stage.board.logs.lock().unwrap()[0].0;
+    refused(
+        stage.board.get("auditor", &format!("logs/{log}/frames")).await,
+        "stay sealed",
+    );
+    let person = stage
+        .board
+        .read(|state| state.candidates_in(ExamId::of(exam), None)[0]);
+    let export = stage
+        .board
+        .get("auditor", &format!("candidates/{person}/export"))
+        .await;
+    let export = export.unwrap().to_string();
+    assert!(
+        export.contains("are sealed") && !export.contains("Read."),
+        "{export}"
+    );
     let page = format!("exams/{exam}");
     stage
         .page(("asha", &page), "test-officer", "Round 1: Reading")

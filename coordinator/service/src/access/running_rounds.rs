@@ -1,7 +1,7 @@
 //! Keeps a round's key and answers from officers and auditors while later slots still sit the same questions. Each test
 //! of a round closes by itself, so its closing alone would unseal them too early.
 
-use std::{cell::LazyCell, collections::BTreeSet};
+use std::collections::BTreeSet;
 
 use ops_api::{
     Operation, Parameters, Permission, PersonalData, Spec,
@@ -27,9 +27,7 @@ pub(crate) fn check(
     }
     let all = parameters.0.iter();
     let mut tests = all.flat_map(|(name, value)| named_tests(state, name, value));
-    let running = LazyCell::new(|| sittings(state, now));
-    let is_running = |test| state.sittings_in(Some(test)).any(|one| running.contains(&one.id));
-    if tests.any(|test| state.sheets_root(test).is_some() && is_running(test)) {
+    if tests.any(|test| state.sheets_root(test).is_some() && includes(state, test, now)) {
         return Err(ServiceError::forbidden(
             "others in this round can still answer these questions, so only its managers see the key and the answers; try again when the round is over",
         ));
@@ -85,8 +83,21 @@ pub(crate) fn sittings(state: &State, now: Instant) -> BTreeSet<SittingId> {
         .collect()
 }
 
+/// Whether `test` belongs to a round in which somebody may still answer.
+pub(crate) fn includes(state: &State, test: ExamId, now: Instant) -> bool {
+    let mut own = state.sittings_in(Some(test));
+    state.round_test(test).is_some()
+        && own
+            .next()
+            .is_some_and(|one| sittings(state, now).contains(&one.id))
+}
+
 /// Like [`State::are_answers_sealed`], but also while the sitting's round runs. It is for operations that name no test,
 /// which [`check`] cannot judge.
 pub(crate) fn are_answers_sealed(state: &State, sitting: SittingId, now: Instant) -> bool {
-    state.are_answers_sealed(sitting) || sittings(state, now).contains(&sitting)
+    state.are_answers_sealed(sitting)
+        || state
+            .sitting(sitting)
+            .and_then(Sitting::exam)
+            .is_some_and(|test| includes(state, test, now))
 }

@@ -12,7 +12,7 @@ use serde_json::json;
 use state::State;
 
 use super::CandidateExport;
-use crate::{ServiceError, blocking, query::district_name};
+use crate::{ServiceError, access::running_rounds, blocking, query::district_name};
 
 impl CandidateExport {
     pub(super) async fn exam(&mut self, name: &str) -> Result<ExamData, ServiceError> {
@@ -25,6 +25,17 @@ impl CandidateExport {
                 .map_err(ServiceError::fault)
         });
         let mut data = read.await??;
+        let now = self.service.now();
+        if self
+            .service
+            .centre
+            .read(|state| running_rounds::includes(state, exam, now))
+        {
+            data.sheets.clear();
+            self.left_out.push(format!(
+                "The answer sheet and the result in test {name} are sealed until its round is over. Export again afterwards."
+            ));
+        }
         if data.sheets.is_empty() {
             return Ok(data);
         }
@@ -88,7 +99,7 @@ impl CandidateExport {
 }
 
 /// Reads the parts of the export that need no computation. A signed sheet contains only attempts of closed sittings, so
-/// none of its answers is sealed.
+/// its answers are sealed only while its round runs.
 fn stored(
     state: &State,
     exam: ExamId,

@@ -13,7 +13,8 @@
 //! Time comes from a [`Clock`], metrics go to [`Metrics`], and a command's output goes to [`stdout`]. Servers [`drain`]
 //! the body of a request that they refuse, so that the client can read the reason. Listeners on loopback identify the
 //! connecting user with [`local_user`]. A daemon restarts itself with [`reexec()`]. A command checks with
-//! [`own_server`] that a port belongs to the server of its data directory.
+//! [`own_server`] that a port belongs to the server of its data directory. [`TrustedProxies`] finds a client's address
+//! behind a reverse proxy.
 
 pub mod blocking;
 pub mod clock;
@@ -25,6 +26,7 @@ pub mod local_user;
 pub mod machine;
 pub mod metrics;
 pub mod own_server;
+pub mod proxies;
 pub mod rate_limiter;
 mod reexec;
 pub mod settings;
@@ -36,6 +38,7 @@ pub mod telemetry;
 
 pub use clock::{Clock, ManualClock, SystemClock};
 pub use metrics::Metrics;
+pub use proxies::TrustedProxies;
 pub use reexec::reexec;
 pub use settings::{Origin, Settings, SettingsError, Shown};
 pub use signals::{Hangup, Signals};

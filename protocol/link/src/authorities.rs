@@ -46,6 +46,13 @@ impl Authorities {
         Fingerprint::of(self.issuing())
     }
 
+    /// Returns the name that the cluster was founded with.
+    pub fn cluster_name(&self) -> Option<String> {
+        let name = certificate::common_name(self.issuing())?;
+        name.strip_prefix(certificate::AUTHORITY_PREFIX)
+            .map(str::to_owned)
+    }
+
     /// Returns only the issuing CA's certificate, in PEM.
     pub fn issuing_pem(&self) -> String {
         certificate::to_pem(self.issuing())

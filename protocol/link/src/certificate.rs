@@ -16,6 +16,9 @@ use x509_parser::prelude::{FromDer, GeneralName, X509Certificate};
 use crate::name::{NameError, PeerName};
 use crate::validity::Validity;
 
+/// The start of a CA's common name. The cluster's name follows it.
+pub(crate) const AUTHORITY_PREFIX: &str = "Pariksha CA ";
+
 #[derive(Debug, Clone, thiserror::Error)]
 pub enum CertificateError {
     #[error("no certificate can be read from the PEM text: {0}")]
@@ -70,6 +73,13 @@ pub(crate) fn member_name(certificate: &CertificateDer<'_>) -> Result<PeerName, 
         [name] => Ok(name.parse()?),
         several => Err(CertificateError::NameCount(several.len())),
     }
+}
+
+/// Returns the common name in a certificate's subject.
+pub(crate) fn common_name(certificate: &CertificateDer<'_>) -> Option<String> {
+    let (_, parsed) = X509Certificate::from_der(certificate).ok()?;
+    let name = parsed.subject().iter_common_name().next()?;
+    name.as_str().ok().map(str::to_owned)
 }
 
 /// Returns the validity period of the first certificate in `pem`.

@@ -261,7 +261,7 @@ pub(crate) fn read_request(signing_request_pem: &str) -> Result<CertificateSigni
 
 fn authority_params(cluster: &str, validity: Validity) -> Result<CertificateParams, PkiError> {
     let mut params = params_for(validity)?;
-    let name = DnValue::Utf8String(format!("Pariksha CA {cluster}"));
+    let name = DnValue::Utf8String(format!("{}{cluster}", certificate::AUTHORITY_PREFIX));
     params.distinguished_name.push(DnType::CommonName, name);
     // Allow one intermediate, for the certificate with which this CA will sign its successor's key. Go and Firefox
     // count it, although RFC 5280 exempts a certificate that has its issuer's subject.

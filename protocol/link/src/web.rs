@@ -128,6 +128,9 @@ fn common_names(pem: &str) -> Option<usize> {
 
 // === impl WebAuthority ===
 
+/// The start of a web CA's common name. Its domain follows it.
+const AUTHORITY_PREFIX: &str = "Pariksha web CA ";
+
 impl WebAuthority {
     /// Creates a CA that may certify only names under `domain`, and no IP addresses.
     pub fn generate(domain: &str, now: SystemTime) -> Result<Self, PkiError> {
@@ -141,7 +144,7 @@ impl WebAuthority {
         let mut params = params_for(Validity::authority(now))?;
         params
             .distinguished_name
-            .push(DnType::CommonName, format!("Pariksha web CA {domain}"));
+            .push(DnType::CommonName, format!("{AUTHORITY_PREFIX}{domain}"));
         params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
         params.key_usages = vec![KeyUsagePurpose::KeyCertSign];
         let every_address = [CidrSubnet::V4([0; 4], [0; 4]), CidrSubnet::V6([0; 16], [0; 16])];
@@ -165,6 +168,12 @@ impl WebAuthority {
     /// Returns the CA's certificate, to be installed on the halls' computers.
     pub fn certificate_pem(&self) -> &str {
         &self.certificate_pem
+    }
+
+    /// Returns the domain that the CA was generated for.
+    pub fn domain(&self) -> Option<String> {
+        let name = certificate::common_name(&certificate::from_pem(&self.certificate_pem).ok()?)?;
+        name.strip_prefix(AUTHORITY_PREFIX).map(str::to_owned)
     }
 
     /// Returns the CA's private key in PEM. It must be kept secret.

@@ -9,6 +9,7 @@
 //! | [`machine`], [`encryption`], [`centre`] | checks of this machine, and of its connection to the centre |
 //! | [`network`], [`firewall`] | the networks that this machine is attached to, and whether its firewall lets them in |
 //! | [`drives`] | which folders can store a backup, and mounting a drive for the service |
+//! | [`outcome`] | whether a set-up command changed anything, and how a machine differs from what it asks for |
 //! | [`prompt`] | asking a person for the invitation or an address |
 //! | [`restart_blocker`], [`versions`], [`upgrade`] | when a service may be restarted; versions side by side; switching between them |
 //! | [`examples`] | the examples in every program's `--help` |
@@ -24,6 +25,7 @@ pub mod firewall;
 pub mod machine;
 mod mounts;
 pub mod network;
+pub mod outcome;
 pub mod package;
 pub mod prompt;
 pub mod restart_blocker;
@@ -34,6 +36,7 @@ pub mod versions;
 mod volatile;
 
 pub use finding::{Finding, Findings, Verdict};
+pub use outcome::{Differences, Outcome, Repeatable};
 pub use package::Package;
 pub use restart_blocker::RestartBlocker;
 pub use system::{block_on, within};

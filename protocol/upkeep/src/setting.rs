@@ -6,9 +6,12 @@ use anyhow::{Context, Result, ensure};
 use store::whole_file;
 use toml_edit::{DocumentMut, Item, Table, Value};
 
+use crate::outcome::Outcome;
+
 /// Sets `key` in `file`, provided that `loads` accepts the resulting file. `value` is tried as TOML, then as a string,
-/// then as a comma-separated list of strings. An empty value restores the default.
-pub fn set(file: &Path, key: &str, value: &str, loads: impl Fn(&Path) -> Result<()>) -> Result<()> {
+/// then as a comma-separated list of strings. An empty value restores the default. A file that has the value already is
+/// left alone.
+pub fn set(file: &Path, key: &str, value: &str, loads: impl Fn(&Path) -> Result<()>) -> Result<Outcome> {
     let text = fs::read_to_string(file).with_context(|| format!("{} cannot be read", file.display()))?;
     let document: DocumentMut = text
         .parse()
@@ -25,12 +28,18 @@ pub fn set(file: &Path, key: &str, value: &str, loads: impl Fn(&Path) -> Result<
     let trial = file.with_extension("trial.toml");
     let mut refusal = None;
     for reading in readings {
+        if is_in_force(&document, key, &reading) && loads(file).is_ok() {
+            return Ok(Outcome::Unchanged);
+        }
         let changed = with(document.clone(), key, reading)?;
         whole_file::replace(&trial, changed.as_bytes())?;
         let loaded = loads(&trial);
         fs::remove_file(&trial)?;
         match loaded {
-            Ok(()) => return Ok(whole_file::replace_public(file, changed.as_bytes())?),
+            Ok(()) => {
+                whole_file::replace_public(file, changed.as_bytes())?;
+                return Ok(Outcome::Changed);
+            }
             // Prefer the error for a form of `value` that deserialised but was then rejected, because it says more than
             // a type error.
             Err(error) if refusal.is_none() || !error.is::<daemon::SettingsError>() => refusal = Some(error),
@@ -39,6 +48,26 @@ pub fn set(file: &Path, key: &str, value: &str, loads: impl Fn(&Path) -> Result<
     }
     let why = refusal.map_or_default(|error| format!("{error:#}"));
     anyhow::bail!("nothing was changed: {}", why.replace(".trial.toml", ".toml"))
+}
+
+/// Returns whether `document` gives `key` this `value`, whatever its quotes, spaces and comments.
+fn is_in_force(document: &DocumentMut, key: &str, value: &Item) -> bool {
+    let held = key
+        .split('.')
+        .try_fold(document.as_item(), |item, part| item.get(part));
+    match (held, value.as_value()) {
+        (None, None) => true,
+        (Some(held), Some(value)) => held.as_value().is_some_and(|held| plain(held) == plain(value)),
+        (None, Some(_)) | (Some(_), None) => false,
+    }
+}
+
+fn plain(value: &Value) -> String {
+    match value {
+        Value::String(text) => format!("{:?}", text.value()),
+        Value::Array(all) => format!("{:?}", Vec::from_iter(all.iter().map(plain))),
+        other => other.clone().decorated("", "").to_string(),
+    }
 }
 
 fn with(mut document: DocumentMut, key: &str, value: Item) -> Result<String> {
@@ -79,8 +108,30 @@ mod tests {
         assert!(set(&file, "link.port", "x", wants("never")).is_err());
         assert!(set(&file, "link.port.deeper", "1", wants("")).is_err());
         assert_eq!(fs::read_to_string(&file).unwrap(), before);
-        set(&file, "link.port", "", wants("")).unwrap();
+        assert!(set(&file, "link.port", "", wants("")).unwrap().is_changed());
         assert!(!fs::read_to_string(&file).unwrap().contains("port"));
         assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 1);
+    }
+
+    #[test]
+    fn a_value_that_is_in_force_leaves_the_file_as_it_was_written() {
+        let folder = tempfile::tempdir().unwrap();
+        let (file, text) = (
+            folder.path().join("node.toml"),
+            "[link]\nport=1 # mine\nto = [ 'a:1' ]\n",
+        );
+        fs::write(&file, text).unwrap();
+        for (key, value) in [
+            ("link.port", "1"),
+            ("link.to", r#"["a:1"]"#),
+            ("names.answer", ""),
+        ] {
+            assert_eq!(
+                set(&file, key, value, |_| Ok(())).unwrap(),
+                Outcome::Unchanged,
+                "{key}"
+            );
+        }
+        assert_eq!(fs::read_to_string(&file).unwrap(), text);
     }
 }

@@ -81,9 +81,9 @@ pub use storage::{
 pub use subjects::{
     access, banks, cases, class_lists, closings, completions, countersigned, debarments, deliveries,
     departures, differences, exam, examiners, hall_codes, held_marks, histories, incidents, irregularities,
-    joint_draws, keys, lan, languages, locks, occupancy, officer_resets, one_pc, places, plans, portal,
-    programme_lists, programmes, results, retirement, rounds, rulings, shares, shifts, shown_marks, sites,
-    slips, test_banks, venues, zone,
+    joint_draws, keys, lan, languages, locks, mark_changes, occupancy, officer_resets, one_pc, places, plans,
+    portal, programme_lists, programmes, results, retirement, rounds, rulings, shares, shifts, shown_marks,
+    sites, slips, test_banks, venues, zone,
 };
 pub use tables::{
     cohorts::{Cohort, Group},
@@ -272,6 +272,7 @@ storage::any_table::tables! {
         programme_lists: programme_lists::ProgrammeLists = programme_lists::ProgrammeLists::new(),
         rounds: rounds::Rounds = rounds::Rounds::new(),
         completions: completions::Completions = completions::Completions::new(),
+        mark_changes: mark_changes::MarkChanges = mark_changes::MarkChanges::new(),
     }
 }
 

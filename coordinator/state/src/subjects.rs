@@ -26,6 +26,7 @@ pub mod keys;
 pub mod lan;
 pub mod languages;
 pub mod locks;
+pub mod mark_changes;
 pub mod occupancy;
 pub mod officer_resets;
 pub mod one_pc;

@@ -52,6 +52,7 @@ impl State {
             if let Some(before) = before {
                 self.record_differences(before, (stamped, asked_by), &mut changes);
             }
+            self.revise_changed_marks(&mut changes);
         }
         if let (Some(draft), Ok(outcome)) = (draft, &outcome) {
             self.write_audit_entry(draft, stamped, outcome, &mut changes);

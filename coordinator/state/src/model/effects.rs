@@ -1,10 +1,11 @@
 //! The results of applying a command: the reply to its proposer, and the changes that the caller must make durable in
 //! one batch.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use numbered::numbered;
 use protocol::{
+    exam::ExamId,
     frame::Frame,
     ids::{CandidateId, DistrictId, KeyVersion, LogId, PaperRef, SittingId},
     watermark::Watermark,
@@ -102,6 +103,14 @@ pub struct Delivery {
     pub result: Result<Watermark, Refusal>,
 }
 
+/// A part of a row's key that says which exams the row is about.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum KeyPart {
+    Exam(ExamId),
+    Sitting(SittingId),
+    Paper(PaperRef),
+}
+
 /// Collects changes while a command is applied; a key written twice keeps its last value.
 #[derive(Debug, Default)]
 pub(crate) struct Changes {
@@ -111,6 +120,8 @@ pub(crate) struct Changes {
     /// The values that changed rows had before the command, or `None` for a new row. Only tables that track old values
     /// fill this in.
     pub(crate) overwritten: BTreeMap<Vec<u8>, Option<Vec<u8>>>,
+    /// What the keys of `rows` name.
+    pub(crate) key_parts: BTreeSet<KeyPart>,
     pub(crate) frames: Vec<Frame>,
     pub(crate) alarms: Vec<Alarm>,
 }

@@ -166,8 +166,9 @@ impl<K: RowKey, V: RowValue> PagedTable<K, V> {
     pub(crate) fn put(&mut self, changes: &mut Changes, key: K, value: V) {
         self.keep_old_value(changes, &key);
         let (stored_key, stored) = (key_bytes(self.tag, &key), value_bytes(&value));
-        self.insert(key, value, checksum(&stored_key[1..], &stored));
-        changes.rows.insert(stored_key, Some(stored));
+        let sum = checksum(&stored_key[1..], &stored);
+        changes.write_row(self.tag, &key, Some(stored));
+        self.insert(key, value, sum);
     }
 
     pub(crate) fn remove(&mut self, changes: &mut Changes, key: &K) {
@@ -177,7 +178,7 @@ impl<K: RowKey, V: RowValue> PagedTable<K, V> {
             rows.remove(key);
             self.add_page(rows);
             self.len -= 1;
-            changes.rows.insert(key_bytes(self.tag, key), None);
+            changes.write_row(self.tag, key, None);
         }
     }
 

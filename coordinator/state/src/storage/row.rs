@@ -1,6 +1,8 @@
 //! The stored encoding of rows. A key is the table's tag followed by big-endian fields, so that encoded keys sort like
 //! the typed ones. All keys of a table have the same width. A value is a version byte followed by bincode.
 
+use std::collections::BTreeSet;
+
 use protocol::{
     codec::{self, CodecError},
     exam::ExamId,
@@ -14,7 +16,10 @@ use protocol::{
 };
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
-use crate::model::script::ScriptId;
+use crate::model::{
+    effects::{Changes, KeyPart},
+    script::ScriptId,
+};
 
 /// The version of every row that has never gained a field.
 pub(crate) const FIRST_VERSION: u8 = 1;
@@ -47,10 +52,12 @@ pub(crate) trait RowKey: Ord + Clone + Sized {
     fn write(&self, out: &mut Vec<u8>);
     /// Decodes a key from exactly [`Self::BYTES`] bytes, or returns `None` if they are not a valid key.
     fn read(bytes: &[u8]) -> Option<Self>;
+    /// Adds the exams, sittings and papers that the key names.
+    fn add_parts(&self, _: &mut BTreeSet<KeyPart>) {}
 }
 
 macro_rules! number_key {
-    ($($name:ident($inner:ty)),*) => {$(
+    ($($name:ident($inner:ty) $(as $part:ident)?),*) => {$(
         impl RowKey for $name {
             const BYTES: usize = size_of::<$inner>();
             fn write(&self, out: &mut Vec<u8>) {
@@ -59,6 +66,9 @@ macro_rules! number_key {
             fn read(bytes: &[u8]) -> Option<Self> {
                 Some(Self(<$inner>::from_be_bytes(bytes.try_into().ok()?)))
             }
+            $(fn add_parts(&self, parts: &mut BTreeSet<KeyPart>) {
+                parts.insert(KeyPart::$part(*self));
+            })?
         }
     )*};
 }
@@ -67,7 +77,7 @@ number_key!(
     CandidateId(u32),
     CoordinatorId(u64),
     DistrictId(u16),
-    ExamId(u64),
+    ExamId(u64) as Exam,
     Incarnation(u64),
     ItemNo(u16),
     KeyVersion(u16),
@@ -76,7 +86,7 @@ number_key!(
     PaperVersion(u16),
     ScriptId(u64),
     Sequence(u64),
-    SittingId(u32),
+    SittingId(u32) as Sitting,
     Number(u64),
     Offset(u32)
 );
@@ -117,6 +127,10 @@ impl<A: RowKey, B: RowKey> RowKey for (A, B) {
         let (first, second) = bytes.split_at_checked(A::BYTES)?;
         Some((A::read(first)?, B::read(second)?))
     }
+    fn add_parts(&self, parts: &mut BTreeSet<KeyPart>) {
+        self.0.add_parts(parts);
+        self.1.add_parts(parts);
+    }
 }
 
 impl RowKey for PaperRef {
@@ -127,6 +141,9 @@ impl RowKey for PaperRef {
     fn read(bytes: &[u8]) -> Option<Self> {
         let (paper, version) = RowKey::read(bytes)?;
         Some(Self { paper, version })
+    }
+    fn add_parts(&self, parts: &mut BTreeSet<KeyPart>) {
+        parts.insert(KeyPart::Paper(*self));
     }
 }
 
@@ -171,6 +188,14 @@ impl RowKey for Newcomer {
             1 => Some(Self::Coordinator(CoordinatorId(id))),
             _ => None,
         }
+    }
+}
+
+impl Changes {
+    /// Records a row's new value, or with `None` its removal. Every table writes through this.
+    pub(crate) fn write_row<K: RowKey>(&mut self, tag: u8, key: &K, value: Option<Vec<u8>>) {
+        key.add_parts(&mut self.key_parts);
+        self.rows.insert(key_bytes(tag, key), value);
     }
 }
 

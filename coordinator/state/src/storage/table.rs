@@ -145,9 +145,7 @@ impl<K: RowKey, V: RowValue> Table<K, V> {
     }
 
     pub(crate) fn put(&mut self, changes: &mut Changes, key: K, value: V) {
-        changes
-            .rows
-            .insert(key_bytes(self.tag, &key), Some(value_bytes(&value)));
+        changes.write_row(self.tag, &key, Some(value_bytes(&value)));
         self.map.insert(key, value);
     }
 
@@ -160,15 +158,13 @@ impl<K: RowKey, V: RowValue> Table<K, V> {
     /// Records the key's current value as a row in `changes`, after [`Self::hold`].
     pub(crate) fn write(&self, changes: &mut Changes, key: &K) {
         if let Some(value) = self.map.get(key) {
-            changes
-                .rows
-                .insert(key_bytes(self.tag, key), Some(value_bytes(value)));
+            changes.write_row(self.tag, key, Some(value_bytes(value)));
         }
     }
 
     pub(crate) fn remove(&mut self, changes: &mut Changes, key: &K) {
         if self.map.remove(key).is_some() {
-            changes.rows.insert(key_bytes(self.tag, key), None);
+            changes.write_row(self.tag, key, None);
         }
     }
 

@@ -16,7 +16,12 @@ use super::examiner_id::ExaminerId;
 use crate::{
     model::effects::Changes,
     state::State,
-    storage::{any_table::tables, paged_table::PagedTable, row::Number, table::Table},
+    storage::{
+        any_table::tables,
+        paged_table::PagedTable,
+        row::{Number, RowKey},
+        table::Table,
+    },
 };
 
 /// What a programme's certificates say, and who gets one.
@@ -129,6 +134,17 @@ impl State {
         let own = (Number(programme.0), first)..=(Number(programme.0), CandidateId(u32::MAX));
         let all = self.subjects.completions.people.range(own);
         all.map(|((_, id), one)| (*id, one))
+    }
+
+    /// Returns the programme and the holder of each certificate that a command has written so far.
+    pub(crate) fn written_completions(
+        &self,
+        changes: &Changes,
+    ) -> impl Iterator<Item = (ExaminerId, CandidateId)> {
+        let tag = self.subjects.completions.people.tag;
+        let own = changes.rows.range(vec![tag]..vec![tag + 1]);
+        own.filter_map(|(key, _)| <(Number, CandidateId)>::read(&key[1..]))
+            .map(|(programme, id)| (ExaminerId(programme.0), id))
     }
 
     /// Has the portals' file written again if this person has a certificate, which their new access code must open.

@@ -76,6 +76,9 @@ pub(crate) fn golden() -> Golden {
         rows: &[
             "d9 0000000000000005, 01 0163 1e 02 0100 020146 c8 0174 01 00 ce 01 02 01 00",
             "de 0000000000000005 000186a1, 01 0150 014e 00 c8 02 c8",
+            // The revision of the holder's block of numbers, and the programme's newest revision.
+            "80 0000000000000005 00018680, 01 66",
+            "81 0000000000000005, 01 66",
         ],
     }
 }

@@ -329,6 +329,7 @@ fn give(
         state.hand_over_people(exam, to, changes);
         state.expose_slips(exam, at, changes);
         state.note_former_owner(exam, test.owner, changes);
+        state.revise_marks_of(exam, changes);
         (test.owner, test.colleagues) = (to, BTreeSet::new());
         state.subjects.examiners.tests.hold(exam, test);
         state.send_test(exam, at, changes);

@@ -205,6 +205,8 @@ const OTHER_ROWS: &[&str] = &[
     "7c 0001 00x7 03, 01 05 00",
     // What is retired in a district.
     "7d 0001, 01 0104 00 00 08 3a30 00x6 05 010405 00 00 00",
+    // The revision of an owner's closed test.
+    "7f 00x7 05 805a31dee1a2a0d3, 01 66",
     // A venue's amendments, a lost one, the venues of a change, and a start at two sites.
     "82 000003e8 0001 00x7 03, 01 000000 01 00x4 000000 02 00x4 05",
     "83 000003e8 0001 00x7 03, 01 000000 03 00x4",

@@ -20,6 +20,7 @@ mod manual;
 pub mod mark;
 mod operation;
 pub mod operations;
+mod paging;
 mod parameter;
 mod permission;
 pub mod prepare;
@@ -71,6 +72,7 @@ pub use mark::{
 pub use operation::{
     Body, BodyKind, Call, Method, Operation, Output, PersonalData, Reply, Spec, Upload, Visit,
 };
+pub use paging::Paging;
 pub use parameter::{BadRequest, Parameter, Parameters};
 pub use permission::Permission;
 pub use prepare::concerned::{Concerned, OnExam};

@@ -4,7 +4,7 @@ use bytes::Bytes;
 use serde::{Serialize, de::DeserializeOwned};
 
 use crate::{
-    Document, Download, Permission,
+    Document, Download, Paging, Permission, paging,
     parameter::{BadRequest, Parameters},
 };
 
@@ -57,6 +57,10 @@ pub struct Spec {
     pub personal_data: PersonalData,
     /// `None` if the operation reads no body.
     pub body: Option<BodyKind>,
+    /// The names of the declared parameters, in the path and in the query.
+    pub parameters: &'static [&'static str],
+    /// Whether the result is a JSON array.
+    pub returns_array: bool,
 }
 
 /// A request of the ops API. The client encodes it, the server decodes it, and both know the type of its result.
@@ -76,8 +80,11 @@ pub trait Operation: Sized + Send + 'static {
     /// Splits the request into its parameters and its body.
     fn encode(self) -> Result<(Parameters, Bytes), serde_json::Error>;
 
-    /// The inverse of [`Self::encode`]. Parameters that the operation does not have are ignored.
+    /// The inverse of [`Self::encode`]. It ignores unknown parameters, which [`Spec::check_query`] refuses.
     fn decode(parameters: &Parameters, body: Bytes) -> Result<Self, BadRequest>;
+
+    /// Cuts a result that is an array to one page, and returns any other result unchanged.
+    fn cut(output: Self::Output, paging: Paging) -> Self::Output;
 }
 
 /// Carries out one operation: over HTTPS for `parikshactl`, and in-process for the console. A workflow of several
@@ -157,6 +164,45 @@ impl Spec {
     pub fn has_path_parameter(&self, name: &str) -> bool {
         self.path.contains(&format!("{{{name}}}"))
     }
+
+    /// Returns whether the handler returns a list whole, so that the HTTP adapter applies `skip` and `limit` to it.
+    pub fn is_whole_list(&self) -> bool {
+        self.method == Method::Get && self.returns_array && !self.parameters.contains(&"limit")
+    }
+
+    /// Returns the names of all parameters that a request's query may have.
+    pub fn query_parameters(&self) -> Vec<&'static str> {
+        let mut names = self.parameters.to_vec();
+        names.retain(|name| !self.has_path_parameter(name));
+        if self.is_whole_list() {
+            names.extend(paging::PARAMETERS);
+        }
+        names
+    }
+
+    /// Refuses a query with an unknown or repeated parameter. An ignored filter would look like a right answer.
+    pub fn check_query(&self, query: &[(String, String)]) -> Result<(), BadRequest> {
+        for (index, (name, _)) in query.iter().enumerate() {
+            let known = self.query_parameters();
+            let fault = if !known.contains(&name.as_str()) {
+                "is unknown"
+            } else if query[..index].iter().any(|(earlier, _)| earlier == name) {
+                "is given more than once"
+            } else {
+                continue;
+            };
+            let known = if known.is_empty() {
+                "none".into()
+            } else {
+                known.join(", ")
+            };
+            let name = name.escape_debug();
+            return Err(BadRequest(format!(
+                "the query parameter `{name}` {fault}; this operation takes {known}"
+            )));
+        }
+        Ok(())
+    }
 }
 
 impl<T: Serialize + DeserializeOwned> Body for T {
@@ -222,7 +268,7 @@ impl Output for Download {
 /// ```
 ///
 /// A field is a parameter of the path if the path names it, and otherwise one of the query. The type after `with` becomes the field
-/// `body`. A file names its media types: `=> Download as [CSV]`. [`PersonalData`] follows the permission: `Records [Shows("results")]`.
+/// `body`. A list takes `skip` and `limit`, as [`paging`] describes. A file names its media types: `=> Download as [CSV]`. [`PersonalData`] follows the permission: `Records [Shows("results")]`.
 macro_rules! operations {
     ($(
         $(#[doc = $doc:literal])+
@@ -249,6 +295,12 @@ macro_rules! operations {
                     permission: $crate::Permission::$permission,
                     personal_data: operations!(@or $crate::PersonalData::None $(, $crate::PersonalData::$($personal_data)+)?),
                     body: operations!(@or None $(, Some(<$body as $crate::Body>::KIND))?),
+                    parameters: &[$(stringify!($field)),*],
+                    returns_array: {
+                        #[allow(unused_imports, reason = "an array has a constant of its own")]
+                        use $crate::paging::NoArray as _;
+                        <$crate::paging::Shape<$output>>::IS_ARRAY
+                    },
                 };
 
                 fn parameters(&self) -> $crate::Parameters {
@@ -275,6 +327,12 @@ macro_rules! operations {
                         $(body: <$body as $crate::Body>::decode(body)?,)?
                     })
                 }
+
+                fn cut(output: Self::Output, paging: $crate::Paging) -> Self::Output {
+                    #[allow(unused_imports, reason = "an array has a function of its own")]
+                    use $crate::paging::NoArray as _;
+                    <$crate::paging::Shape<$output>>::cut(output, paging)
+                }
             }
 
             #[cfg(test)]
@@ -283,6 +341,7 @@ macro_rules! operations {
                     #[allow(unused_imports, reason = "a file has no schema")]
                     use $crate::manual::Schema as _;
                     $crate::manual::Docs {
+                        module: module_path!(),
                         text: concat!($($doc),+),
                         parameters: vec![$($crate::manual::parameter::<$type>(stringify!($field), concat!($($field_doc),*))),*],
                         request: operations!(@or None $(, <$body>::body())?),

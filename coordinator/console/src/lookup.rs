@@ -50,6 +50,8 @@ pub(crate) async fn test(cx: &Context, name: &str) -> Option<TestRow> {
     let only = ListTests {
         exam: Some(name.to_owned()),
         skip: None,
+        district: None,
+        limit: None,
     };
     cx.call_if_allowed(only).await?.tests.pop()
 }

@@ -17,8 +17,8 @@ use axum::{
 use daemon::blocking::blocking_stream;
 use futures::future::BoxFuture;
 use ops_api::{
-    CA_HEADER, COORDINATORS_HEADER, Download, Method, Output, Parameters, Permission, Reply, Spec, Visit,
-    ZONE_HEADER, download::JSON, dry_run, operations,
+    CA_HEADER, COORDINATORS_HEADER, Download, Method, Output, Paging, Parameters, Permission, Reply, Spec,
+    Visit, ZONE_HEADER, download::JSON, dry_run, operations,
 };
 use service::{Caller, Credentials, Handler, Service, ServiceError};
 
@@ -75,7 +75,11 @@ impl<O: Handler> Visit<O> for Routes {
             is_dry_run: false,
             call: |service, caller, parameters, body| {
                 Box::pin(async move {
+                    let paging = Paging::for_whole_list(O::SPEC, &parameters)?;
                     let mut output = service.call(caller, O::decode(&parameters, body)?).await?;
+                    if let Some(paging) = paging {
+                        output = O::cut(output, paging);
+                    }
                     advice::add_alarm_sentences(&mut output);
                     output.into_reply().map_err(ServiceError::fault)
                 })
@@ -129,7 +133,7 @@ impl Route {
         let path = path.map_err(|error| ServiceError::bad_request(error.body_text()))?;
         let query = Query::<Vec<(String, String)>>::try_from_uri(&head.uri);
         let Query(mut all) = query.map_err(|error| ServiceError::bad_request(error.body_text()))?;
-        all.retain(|(name, _)| !self.spec.has_path_parameter(name));
+        self.spec.check_query(&all)?;
         all.extend(
             path.iter()
                 .map(|(name, value)| (name.to_owned(), value.to_owned())),

@@ -214,8 +214,12 @@ operations! {
     ListTests {
         /// Lists only the test of this name. The list is empty for an exam that is no test.
         exam: Option<String>,
+        /// Lists only the tests and rounds of this district.
+        district: Option<String>,
         /// How many of the newest tests to leave out.
         skip: Option<u32>,
+        /// The most tests to return: up to 50, which is the default.
+        limit: Option<u32>,
     } => TestList;
 
     /// Returns the rows of one test, which the lists of exams, sittings and papers leave out for the board's staff. Give
@@ -249,7 +253,7 @@ operations! {
 pub struct TestList {
     /// At most 50 tests, the newest first.
     pub tests: Vec<TestRow>,
-    /// The number of all tests that the caller may see, not counting those of rounds.
+    /// The number of tests on all pages, not counting those of rounds.
     pub total: u64,
     /// The ten newest rounds of programmes, each in place of its tests. Only the first page has them.
     #[serde(default)]

@@ -89,6 +89,7 @@ const HARMLESS: &[&str] = &[
     "groups",
     "join_by_name",
     "last_day",
+    "limit",
     "marked",
     "minutes",
     "moderate",

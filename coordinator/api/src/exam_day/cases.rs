@@ -28,8 +28,10 @@ operations! {
         candidate: Option<CandidateId>,
         /// Also lists the decided cases, after the open ones.
         all: bool,
-        /// The number of cases to skip. A page has up to 200.
+        /// The number of cases to skip.
         skip: Option<u32>,
+        /// The most cases to return: up to 200, which is the default.
+        limit: Option<u32>,
     } => CaseList;
 
     /// Returns one case with everything that the hall wrote.

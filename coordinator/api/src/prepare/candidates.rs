@@ -29,6 +29,10 @@ operations! {
         text: String,
         /// Searches only this programme's list.
         programme: Option<String>,
+        /// The number of matches to skip.
+        skip: Option<u32>,
+        /// The most matches to return: up to 50, which is the default.
+        limit: Option<u32>,
     } => CandidatesFound;
 
     /// Returns a candidate with their exams, as far as the nodes have delivered them. It shows no answers, and marks only

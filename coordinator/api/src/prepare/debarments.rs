@@ -10,9 +10,16 @@ use serde::{Deserialize, Serialize};
 use crate::{Decided, Download, Upload, operation::operations};
 
 operations! {
-    /// Lists the newest 100 debarments that contain all the words of `text`.
+    /// Lists the debarments, the newest first.
     Get "/api/v1/debarments", Records [Shows("list of the debarred")],
-    ListDebarments { text: Option<String> } => DebarmentList;
+    ListDebarments {
+        /// Lists only the debarments that contain all of these words.
+        text: Option<String>,
+        /// The number of debarments to skip.
+        skip: Option<u32>,
+        /// The most debarments to return: up to 100, which is the default.
+        limit: Option<u32>,
+    } => DebarmentList;
 
     /// Exports all debarments, as a file that can be imported again.
     Get "/api/v1/debarments/export", Records [Shows("file of the debarred")],
@@ -78,7 +85,7 @@ pub struct DebarmentList {
     pub total: usize,
     /// How many entries of the whole list are past their last day.
     pub ended: usize,
-    /// The newest 100 entries that were found.
+    /// One page of the entries that were found, the newest first.
     pub rows: Vec<DebarmentRow>,
 }
 

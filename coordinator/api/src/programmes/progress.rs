@@ -20,6 +20,8 @@ operations! {
         programme: String,
         /// How many of the newest rounds to leave out.
         skip: Option<u32>,
+        /// The most rounds to return: up to 6, which is the default.
+        limit: Option<u32>,
     } => RoundList;
 
     /// Returns a round's counts by district, and what needs somebody. A round of up to 60 tests comes with its trainers
@@ -45,6 +47,8 @@ operations! {
         trainer: Option<String>,
         /// How many groups to leave out: the `next` of the reply before.
         skip: Option<u32>,
+        /// The most groups to return: up to 100, which is the default.
+        limit: Option<u32>,
         /// The language of those for whom the list names none: `en`, `hi`, `mr` or `ur`.
         language: Option<String>,
         /// Adds the QR code of this field to each slip: `link` or `server_link`.

@@ -35,6 +35,8 @@ operations! {
         medium: Option<String>,
         /// The number of rows to skip.
         skip: Option<u32>,
+        /// The most rows to return: up to 100, which is the default.
+        limit: Option<u32>,
     } => ObjectionPage;
 
     /// Answers the objections to one question, except those with the ground `not-my-answer`, or changes that answer.
@@ -59,6 +61,8 @@ operations! {
         personal: Option<bool>,
         /// The number of rows to skip.
         skip: Option<u32>,
+        /// The most rows to return: up to 100, which is the default.
+        limit: Option<u32>,
     } => ObjectionPage;
 
     /// Answers all of a candidate's objections to their own sheet or result, or changes that answer.

@@ -106,6 +106,8 @@ operations! {
         status: Option<String>,
         /// The number of results to skip.
         skip: Option<u32>,
+        /// The most results to return: up to 100, which is the default.
+        limit: Option<u32>,
     } => Vec<ExamResult>;
 
     /// Shows how one result came about: each question, each correction, the rule and the status.

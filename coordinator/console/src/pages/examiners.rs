@@ -41,7 +41,14 @@ fn progress(test: &TestRow) -> (&'static str, Text) {
 
 pub(crate) async fn list(cx: Context) -> PageResult {
     let skip: Option<u32> = cx.form.get("skip")?;
-    let found = cx.call(ListTests { exam: None, skip }).await?;
+    let found = cx
+        .call(ListTests {
+            exam: None,
+            skip,
+            district: None,
+            limit: None,
+        })
+        .await?;
     let next = u64::from(skip.unwrap_or_default()) + TESTS_AT_ONCE as u64;
     // An examiner's hiding tidies her own list, and keeps nothing from the board's staff.
     let (hidden, listed) = found

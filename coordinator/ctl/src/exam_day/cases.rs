@@ -107,6 +107,7 @@ pub(crate) async fn run(command: CaseCommand, client: &Client, output: &Output) 
                     candidate,
                     all,
                     skip,
+                    limit: None,
                 })
                 .await?;
             for warning in &list.warnings {

@@ -115,6 +115,8 @@ pub(crate) async fn run(command: CandidateCommand, client: &Client, output: &Out
             let search = client.call(FindCandidates {
                 text: text.join(" "),
                 programme,
+                skip: None,
+                limit: None,
             });
             output.show(&output.spin("searching", search).await?, list)
         }

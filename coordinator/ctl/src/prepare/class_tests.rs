@@ -52,7 +52,17 @@ pub(crate) async fn run(command: TestCommand, client: &Client, output: &Output) 
         TestCommand::Create(options) => create::run(*options, client, output).await,
         TestCommand::List { skip } => {
             corrections::remind(client, output).await;
-            output.show(&client.call(ListTests { exam: None, skip }).await?, view::list)
+            output.show(
+                &client
+                    .call(ListTests {
+                        exam: None,
+                        skip,
+                        district: None,
+                        limit: None,
+                    })
+                    .await?,
+                view::list,
+            )
         }
         TestCommand::Show { test } => show(test, client, output).await,
         TestCommand::Slips { test, flags } => list_slips(test, flags, client, output).await,
@@ -116,6 +126,8 @@ async fn show(exam: String, client: &Client, output: &Output) -> Result<(), Fail
         .call(ListTests {
             exam: Some(exam.clone()),
             skip: None,
+            district: None,
+            limit: None,
         })
         .await?;
     let test = found.tests.into_iter().next().ok_or_else(|| {
@@ -234,6 +246,8 @@ async fn offer_new_codes(exam: String, client: &Client, output: &Output) -> Resu
         .call(ListTests {
             exam: Some(exam),
             skip: None,
+            district: None,
+            limit: None,
         })
         .await?;
     if let Some(offer) = found.tests.first().and_then(view::offer_of_new_codes) {

@@ -138,7 +138,16 @@ pub(crate) async fn run(command: DebarredCommand, client: &Client, output: &Outp
     match command {
         DebarredCommand::List { text } => {
             let text = (!text.is_empty()).then(|| text.join(" "));
-            output.show(&client.call(ListDebarments { text }).await?, list)
+            output.show(
+                &client
+                    .call(ListDebarments {
+                        text,
+                        skip: None,
+                        limit: None,
+                    })
+                    .await?,
+                list,
+            )
         }
         DebarredCommand::Import {
             file,

@@ -75,7 +75,16 @@ pub(crate) struct LinkOptions {
 
 pub(super) async fn list(options: ListOptions, client: &Client, output: &Output) -> Result<(), Failure> {
     let ListOptions { programme, skip } = options;
-    output.show(&client.call(ListRounds { programme, skip }).await?, rounds)
+    output.show(
+        &client
+            .call(ListRounds {
+                programme,
+                skip,
+                limit: None,
+            })
+            .await?,
+        rounds,
+    )
 }
 
 pub(super) async fn show(options: ShowOptions, client: &Client, output: &Output) -> Result<(), Failure> {
@@ -97,6 +106,7 @@ pub(super) async fn slips(options: SlipsOptions, client: &Client, output: &Outpu
         skip: None,
         language: options.flags.language,
         qr: None,
+        limit: None,
     };
     let all = output.spin("fetching the slips", asked.all_pages(client)).await?;
     match options.flags.out {

@@ -96,6 +96,7 @@ async fn list_objections(
         candidate,
         personal,
         skip,
+        limit: None,
     };
     output.show(&client.call(request).await?, |page| view::page(page, skip))
 }
@@ -119,6 +120,7 @@ async fn show(options: ShowOptions, client: &Client, output: &Output) -> Result<
         item,
         medium: options.medium,
         skip,
+        limit: None,
     };
     let page = client.call(request).await?;
     output.show(&QuestionPage { question, page }, |shown| {

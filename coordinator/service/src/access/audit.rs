@@ -1,7 +1,7 @@
 //! Reads the audit log in small pages, so that the state's lock never delays applying Raft entries for long.
 
 use ops_api::{
-    Download,
+    Download, Paging,
     access::audit::{ExportAudit, ListAudit},
     download::NDJSON,
 };
@@ -11,24 +11,19 @@ use crate::{APPLIED_WITHIN, Caller, Handler, Service, ServiceError, blocking};
 
 const AT_ONCE: u64 = 500;
 const LISTED: u16 = 50;
-const LISTED_MAX: u16 = 1_000;
+const LISTED_MAX: usize = 1_000;
 
 impl Handler for ListAudit {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         let limit = self.limit.unwrap_or(LISTED);
-        if limit > LISTED_MAX {
-            return Err(ServiceError::bad_request(format!(
-                "at most {LISTED_MAX} entries are listed at once; export the log for more"
-            )));
-        }
+        let paging = Paging::new(None, Some(limit.into()), LISTED_MAX)?;
         let last = length(&service)
             .await?
             .min(self.before.map_or(u64::MAX, |before| before.saturating_sub(1)));
         blocking::run(move || {
             let newest_first = pages(service, last).rev().flat_map(|page| page.into_iter().rev());
-            let mut found: Vec<_> = newest_first
-                .filter(|entry| is_wanted(&self, entry))
-                .take(limit.into())
+            let mut found: Vec<_> = paging
+                .rows(newest_first.filter(|entry| is_wanted(&self, entry)))
                 .collect();
             found.reverse();
             found

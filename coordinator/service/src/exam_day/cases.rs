@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use exams::Hold;
 use ops_api::{
-    Decided, Permission,
+    Decided, Paging, Permission,
     exam_day::cases::{
         self as api, CASES_AT_ONCE, CaseDecision, CaseKind, CaseList, CaseOutcome, CasePerson, CaseReport,
         DismissCases, GetCase, ListCases, OpenCases,
@@ -41,6 +41,7 @@ const PEOPLE_SHOWN_MAX: usize = 200;
 impl Handler for ListCases {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let (scope, now) = (caller.scope(Permission::Candidates), service.now());
+        let paging = Paging::new(self.skip, self.limit, CASES_AT_ONCE)?;
         let exam = self
             .exam
             .as_ref()
@@ -61,7 +62,7 @@ impl Handler for ListCases {
         blocking::run(move || {
             service.centre.read(|state| {
                 let sittings: Vec<_> = originals(state).filter(|one| is_wanted(state, one)).collect();
-                list(state, &sittings, &self, &scope, now)
+                list(state, &sittings, &self, paging, &scope, now)
             })
         })
         .await
@@ -187,7 +188,14 @@ fn case_id(text: &str) -> Result<CaseId, ServiceError> {
         .map_err(|error| ServiceError::bad_request(error.to_string()))
 }
 
-fn list(state: &State, sittings: &[&Sitting], asked: &ListCases, scope: &Scope, now: Instant) -> CaseList {
+fn list(
+    state: &State,
+    sittings: &[&Sitting],
+    asked: &ListCases,
+    paging: Paging,
+    scope: &Scope,
+    now: Instant,
+) -> CaseList {
     let mut all: Vec<_> = sittings.iter().flat_map(|one| state.cases(one, now)).collect();
     all.retain(|case| {
         scope.sees(case.id.district) && asked.candidate.is_none_or(|id| case.candidates.contains(&id))
@@ -197,11 +205,7 @@ fn list(state: &State, sittings: &[&Sitting], asked: &ListCases, scope: &Scope, 
     let decided = all.len() - open;
     all.truncate(if asked.all { all.len() } else { open });
     let mut corrections = BTreeMap::<SittingId, Corrections>::new();
-    let page = all
-        .into_iter()
-        .skip(asked.skip.unwrap_or(0) as usize)
-        .take(CASES_AT_ONCE);
-    let cases = page.map(|case| {
+    let cases = paging.rows(all).map(|case| {
         let sitting = case.id.sitting;
         let corrections = corrections
             .entry(sitting)

@@ -5,9 +5,12 @@ mod change;
 
 use exams::Debarment;
 use import::spreadsheet;
-use ops_api::prepare::debarments::{
-    ChangeDebarments, DebarmentList, DebarmentRow, ExportDebarments, ImportDebarments, ListDebarments,
-    PreviewDebarment, PreviewDebarmentFile,
+use ops_api::{
+    Paging,
+    prepare::debarments::{
+        ChangeDebarments, DebarmentList, DebarmentRow, ExportDebarments, ImportDebarments, ListDebarments,
+        PreviewDebarment, PreviewDebarmentFile,
+    },
 };
 use protocol::{ids::CandidateId, time::Instant, zone::Zone};
 use state::{State, results::Approved};
@@ -21,6 +24,7 @@ const HEADER: &str = "\u{feff}id,number,application,name,date_of_birth,mothers_n
 
 impl Handler for ListDebarments {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        let paging = Paging::new(self.skip, self.limit, LISTED_MAX)?;
         blocking::run(move || {
             let (mut rows, wanted) = (all_rows(&service), self.text.unwrap_or_default().to_lowercase());
             let ended = rows.iter().filter(|row| row.has_ended).count();
@@ -34,7 +38,7 @@ impl Handler for ListDebarments {
             DebarmentList {
                 total: rows.len(),
                 ended,
-                rows: rows.into_iter().rev().take(LISTED_MAX).collect(),
+                rows: paging.rows(rows.into_iter().rev()).collect(),
             }
         })
         .await

@@ -3,7 +3,7 @@
 use std::{cmp::Reverse, collections::BTreeSet};
 
 use ops_api::access::examiners::{ListedRound, RoundName};
-use protocol::time::Instant;
+use protocol::{ids::DistrictId, time::Instant};
 use state::{
     State, Terms,
     examiners::ExaminerId,
@@ -11,7 +11,7 @@ use state::{
     rounds::{Round, RoundId},
 };
 
-use crate::{Caller, caller::Scope, query::district_name};
+use crate::{Caller, query::district_name};
 
 /// The most rounds in the list. A programme's own list has the older ones.
 const LISTED_MAX: usize = 10;
@@ -25,8 +25,12 @@ pub(crate) fn first_start(round: &Round) -> Instant {
     starts.min().copied().unwrap_or_default()
 }
 
-/// Returns the newest rounds in which the caller may see a test that takes place.
-pub(crate) fn newest(state: &State, caller: &Caller, scope: &Scope) -> Vec<ListedRound> {
+/// Returns the newest rounds in which a test of the caller takes place in a district that `is_wanted`.
+pub(crate) fn newest(
+    state: &State,
+    caller: &Caller,
+    is_wanted: impl Fn(DistrictId) -> bool,
+) -> Vec<ListedRound> {
     let mut all = Vec::new();
     for (programme, _) in state.programmes() {
         let person = caller
@@ -50,7 +54,7 @@ pub(crate) fn newest(state: &State, caller: &Caller, scope: &Scope) -> Vec<Liste
             let own = tests.filter(|exam| trainer.is_none_or(|trainer| state.trains(trainer, *exam)));
             let held: Vec<_> = own
                 .filter_map(|exam| state.round_terms(exam))
-                .filter(|terms| !terms.is_cancelled() && scope.sees(terms.district))
+                .filter(|terms| !terms.is_cancelled() && is_wanted(terms.district))
                 .collect();
             let districts: BTreeSet<_> = held.iter().map(|terms| terms.district).collect();
             Some(ListedRound {

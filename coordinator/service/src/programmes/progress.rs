@@ -8,6 +8,7 @@ mod test_progress;
 use std::collections::{BTreeMap, BTreeSet};
 
 use ops_api::{
+    Paging,
     programmes::progress::{
         GetRound, GroupRow, ListRounds, NeedKind, ROUNDS_AT_ONCE, RoundDetail, RoundDistrict, RoundList,
         RoundRow, RoundStage, RoundTrainer,
@@ -40,16 +41,15 @@ const TESTS_AT_ONCE: usize = 100;
 impl Handler for ListRounds {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let programme = lookup::programme(&service, &self.programme)?;
-        let skip = self.skip.unwrap_or_default();
-        let mut ids: Vec<RoundId> = service.centre.read(|state| {
+        let paging = Paging::new(self.skip, self.limit, ROUNDS_AT_ONCE)?;
+        let (ids, has_more): (Vec<RoundId>, bool) = service.centre.read(|state| {
             let newest = state.rounds(programme).rev().map(|(id, _)| id);
-            let own = newest.filter(|id| {
+            let mut own = newest.filter(|id| {
                 caller.trainer().is_none() || own_tests(state, &caller, programme, *id).next().is_some()
             });
-            own.skip(skip as usize).take(ROUNDS_AT_ONCE + 1).collect()
+            (paging.rows(own.by_ref()).collect(), own.next().is_some())
         });
-        let next = (ids.len() > ROUNDS_AT_ONCE).then(|| skip + ROUNDS_AT_ONCE as u32);
-        ids.truncate(ROUNDS_AT_ONCE);
+        let next = has_more.then(|| paging.next_skip(ids.len()));
         let (sessions, mut rounds) = (heartbeats::all_sessions(&service).await, Vec::new());
         for id in ids {
             let tests = survey(&service, &caller, (programme, id), &sessions).await?;

@@ -158,6 +158,7 @@ pub(crate) async fn list(cx: Context) -> PageResult {
         candidate: form.get("candidate")?,
         all: form.get("all")?,
         skip: form.get("skip")?,
+        limit: None,
     };
     let (list, overview) = (
         cx.call(request.clone()).await?,

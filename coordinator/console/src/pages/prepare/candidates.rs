@@ -184,7 +184,15 @@ pub(crate) async fn find(cx: Context) -> PageResult {
         Some(cx.call(GetOverview { recent: true }).await?)
     };
     let found = match cx.form.get("q")? {
-        Some(text) => Some(cx.call(FindCandidates { text, programme }).await?),
+        Some(text) => Some(
+            cx.call(FindCandidates {
+                text,
+                programme,
+                skip: None,
+                limit: None,
+            })
+            .await?,
+        ),
         None => None,
     };
     let registered = overview.as_ref().map(|all| {

@@ -24,6 +24,8 @@ pub(crate) async fn page(cx: Context) -> PageResult {
     let list = cx
         .call(ListDebarments {
             text: filled(&cx.form, "q"),
+            skip: None,
+            limit: None,
         })
         .await?;
     Reply::page(t("debarred.title"), &DebarredPage { cx: &cx, list })

@@ -58,7 +58,13 @@ pub(crate) async fn home(cx: Context) -> PageResult {
                 programme: programme.clone(),
             })
             .await?,
-        list: cx.call(ListRounds { programme, skip }).await?,
+        list: cx
+            .call(ListRounds {
+                programme,
+                skip,
+                limit: None,
+            })
+            .await?,
     };
     Reply::page(&page.programme.title, &page)
 }
@@ -89,6 +95,7 @@ pub(crate) async fn slips(cx: Context) -> PageResult {
         skip: cx.form.get("skip")?,
         language: choice.language.clone(),
         qr: choice.qr(),
+        limit: None,
     };
     if choice.is_table() {
         let name = format!("{}-round-{}", asked.programme, asked.round);

@@ -99,6 +99,7 @@ pub(crate) async fn results_of(cx: &Context, exam: &str) -> Result<Vec<ExamResul
                 publication: None,
                 status: None,
                 skip: Some(all.len() as u32),
+                limit: None,
             })
             .await?;
         let is_last = page.len() < RESULTS_PAGE;

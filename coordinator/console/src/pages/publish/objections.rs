@@ -114,6 +114,7 @@ async fn of_candidate(
                 candidate,
                 personal: None,
                 skip,
+                limit: None,
             })
             .await?;
         let is_last = page.rows.len() < OBJECTIONS_PER_PAGE;
@@ -132,6 +133,7 @@ pub(crate) async fn to_results(cx: Context) -> PageResult {
         candidate: None,
         personal: Some(true),
         skip,
+        limit: None,
     };
     let page = cx.call(request).await?;
     let pager = Pager::new(&cx.form, skip, &page);

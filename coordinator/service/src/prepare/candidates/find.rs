@@ -3,7 +3,10 @@
 
 use std::collections::BTreeSet;
 
-use ops_api::prepare::candidates::{CandidatesFound, FindCandidates};
+use ops_api::{
+    Paging,
+    prepare::candidates::{CandidatesFound, FindCandidates},
+};
 use portal_format::certificate::CertificateId;
 use protocol::{exam::ExamId, ids::CandidateId};
 use state::{Entrant, Group, Person, State, examiners::ExaminerId};
@@ -36,6 +39,7 @@ impl Handler for FindCandidates {
                 "give a number, an ID or part of a name, in 1 to {SEARCH_CHARS_MAX} characters"
             )));
         }
+        let paging = Paging::new(self.skip, self.limit, FOUND_MAX)?;
         let programme = self.programme.map(|name| lookup::programme(&service, &name));
         let programme = programme.transpose()?;
         let holder =
@@ -57,7 +61,7 @@ impl Handler for FindCandidates {
                 (None, Some((_, id))) => finder.search_among(&[id]),
                 (None, None) => finder.search_all(caller.examiner()),
             }
-            finder.best()
+            finder.best(paging)
         })
         .await
     }
@@ -142,9 +146,9 @@ impl Finder {
         }
     }
 
-    fn best(mut self) -> CandidatesFound {
+    fn best(mut self, paging: Paging) -> CandidatesFound {
         self.matches.sort_unstable();
-        let best = self.matches.iter().take(FOUND_MAX);
+        let best = paging.rows(&self.matches);
         CandidatesFound {
             candidates: self.service.centre.read(|state| {
                 best.filter_map(|(_, id)| found_row(state, &self.reader, *id))

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use ops_api::{
-    Decided, Permission, SittingRow,
+    Decided, Paging, Permission, SittingRow,
     access::examiners::{
         self as api, FindTest, FoundTest, GiveTest, ListTests, SetColleagues, SetTestOptions, TESTS_AT_ONCE,
         TestBatch, TestList, TestRow,
@@ -11,7 +11,7 @@ use ops_api::{
 };
 use protocol::{
     exam::ExamId,
-    ids::{PaperRef, SittingId},
+    ids::{DistrictId, PaperRef, SittingId},
     sitting::Sitting,
     time::Instant,
 };
@@ -23,7 +23,7 @@ use state::{
 
 use crate::{
     Caller, Handler, Service, ServiceError, access::approvals, close::endings, exam_day::board_days, lookup,
-    programmes::listed_rounds, query,
+    machines::districts, programmes::listed_rounds, query,
 };
 
 impl Handler for ListTests {
@@ -31,20 +31,22 @@ impl Handler for ListTests {
         let (scope, now) = (caller.scope(Permission::Status), service.now());
         let sees_all = caller.examiner().is_some() || caller.has(Permission::Records);
         let only = self.exam.map(|name| ExamId::of(&name.to_ascii_lowercase()));
+        let paging = Paging::new(self.skip, self.limit, TESTS_AT_ONCE)?;
+        let district = self
+            .district
+            .map(|name| districts::find(&service, &name))
+            .transpose()?;
+        let is_wanted = |id: DistrictId| scope.sees(id) && district.is_none_or(|only| only == id);
         Ok(service.centre.read(|state| {
             let is_listed = |id: ExamId| {
                 lookup::reaches(state, &caller, id)
-                    && state.test(id).is_some_and(|test| scope.sees(test.district))
+                    && state.test(id).is_some_and(|test| is_wanted(test.district))
             };
             let all = match only {
                 Some(id) => Vec::from_iter(state.exam(id).filter(|_| is_listed(id))),
                 None => state.exams_where(|id| state.round_test(id).is_none() && is_listed(id)),
             };
-            let page = all
-                .iter()
-                .skip(self.skip.unwrap_or(0) as usize)
-                .take(TESTS_AT_ONCE);
-            let rows = page.filter_map(|exam| {
+            let rows = paging.rows(&all).filter_map(|exam| {
                 let test = state.test(exam.id())?;
                 let brief = brief_row(state, exam, test, now);
                 Some(if sees_all {
@@ -57,7 +59,7 @@ impl Handler for ListTests {
                 tests: rows.collect(),
                 total: all.len() as u64,
                 rounds: match (only, self.skip) {
-                    (None, None | Some(0)) => listed_rounds::newest(state, &caller, &scope),
+                    (None, None | Some(0)) => listed_rounds::newest(state, &caller, is_wanted),
                     _ => Vec::new(),
                 },
             }

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use ops_api::{
+    Paging,
     prepare::slips::ListSlips,
     programmes::progress::{GroupSlips, ListRoundSlips, ROUND_SLIPS_AT_ONCE, RoundSlips},
 };
@@ -19,6 +20,7 @@ const GROUPS_AT_ONCE: usize = 100;
 
 impl Handler for ListRoundSlips {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let paging = Paging::new(self.skip, self.limit, GROUPS_AT_ONCE)?;
         let (programme, id) = find(&service, &self.programme, &self.round)?;
         let tests = survey(&service, &caller, (programme, id), &Sessions::new()).await?;
         check_district(&tests, self.district.as_deref())?;
@@ -36,8 +38,8 @@ impl Handler for ListRoundSlips {
                 name.escape_debug()
             )));
         }
-        let (skip, mut groups, mut people) = (self.skip.unwrap_or_default() as usize, Vec::new(), 0);
-        for group in asked.iter().skip(skip).take(GROUPS_AT_ONCE) {
+        let (mut groups, mut people) = (Vec::new(), 0);
+        for group in paging.rows(&asked) {
             people += group.counts.expected;
             if people > ROUND_SLIPS_AT_ONCE && !groups.is_empty() {
                 break;
@@ -57,7 +59,7 @@ impl Handler for ListRoundSlips {
                 opens: group.opens,
             });
         }
-        let next = skip + groups.len();
+        let next = Some(paging.next_skip(groups.len())).filter(|next| (*next as usize) < asked.len());
         Ok(service.centre.read(|state| {
             let round = state.round(programme, id);
             let first = asked.first().and_then(|one| state.exam(ExamId::of(&one.test)));
@@ -66,7 +68,7 @@ impl Handler for ListRoundSlips {
                 board: first.map_or_default(|exam| exam.settings.board.clone()),
                 groups,
                 total: asked.iter().map(|one| one.counts.expected).sum(),
-                next: (next < asked.len()).then_some(next as u32),
+                next,
                 districts: districts.into_iter().collect(),
             }
         }))

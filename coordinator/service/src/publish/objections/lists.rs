@@ -3,9 +3,12 @@
 use std::{collections::BTreeMap, ops::Bound};
 
 use exams::portal::{Ground, Objection, ResultAnswer, plain_text};
-use ops_api::publish::objections::{
-    AnswerResultObjection, EarlierObjection, ListObjections, ListQuestionObjections, OBJECTIONS_PER_PAGE,
-    ObjectionPage, ObjectionRow, ReplacedCode,
+use ops_api::{
+    Paging,
+    publish::objections::{
+        AnswerResultObjection, EarlierObjection, ListObjections, ListQuestionObjections, OBJECTIONS_PER_PAGE,
+        ObjectionPage, ObjectionRow, ReplacedCode,
+    },
 };
 use papers::{
     analysis::ItemOrder,
@@ -22,6 +25,7 @@ use crate::{Caller, Handler, Service, ServiceError, lookup};
 
 impl Handler for ListQuestionObjections {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        let paging = Paging::new(self.skip, self.limit, OBJECTIONS_PER_PAGE)?;
         Round::with(&service, (&self.exam, self.number), move |round| {
             let own = round.key_objections().filter(|(_, one)| {
                 one.question
@@ -31,7 +35,7 @@ impl Handler for ListQuestionObjections {
             });
             // Sort by time, because sorting by candidate number would hint at who objected.
             let ranked = own.map(|(id, one)| ((one.evidence.is_none(), one.at), id, ItemNo(self.item)));
-            let mut page = page(round, ranked.collect(), self.skip)?;
+            let mut page = page(round, ranked.collect(), paging)?;
             for row in &mut page.rows {
                 (row.candidate, row.slip, row.shown_as) = (None, None, None);
                 (row.new_codes, row.earlier) = (Vec::new(), Vec::new());
@@ -44,6 +48,7 @@ impl Handler for ListQuestionObjections {
 
 impl Handler for ListObjections {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        let paging = Paging::new(self.skip, self.limit, OBJECTIONS_PER_PAGE)?;
         Round::with(&service, (&self.exam, self.number), move |round| {
             let from = self
                 .candidate
@@ -59,7 +64,7 @@ impl Handler for ListObjections {
                     one.place().1,
                 )
             });
-            page(round, ranked.collect(), self.skip)
+            page(round, ranked.collect(), paging)
         })
         .await
     }
@@ -91,15 +96,11 @@ impl Handler for AnswerResultObjection {
 fn page(
     round: &Round,
     mut places: Vec<(impl Ord, CandidateId, ItemNo)>,
-    skip: Option<u32>,
+    paging: Paging,
 ) -> Result<ObjectionPage, ServiceError> {
     places.sort_unstable();
     let (mut rows, mut papers) = (Vec::new(), BTreeMap::new());
-    for (_, id, item) in places
-        .iter()
-        .skip(skip.unwrap_or(0) as usize)
-        .take(OBJECTIONS_PER_PAGE)
-    {
+    for (_, id, item) in paging.rows(&places) {
         let found = round.service.centre.read(|state| {
             let mut rest = state.objections((round.exam, round.number), Bound::Included((*id, *item)));
             rest.next().map(|(_, one)| one.clone())

@@ -1,9 +1,12 @@
 //! An exam's result as a summary, as a file, and as pages of the ranking.
 
 use import::spreadsheet;
-use ops_api::publish::results::{
-    EXTENDED_COLUMNS, ExamResult, ExportExamResults, FIRST_COLUMNS, LAST_COLUMNS, ListExamResults,
-    RESULTS_PAGE, SummariseExam,
+use ops_api::{
+    Paging,
+    publish::results::{
+        EXTENDED_COLUMNS, ExamResult, ExportExamResults, FIRST_COLUMNS, LAST_COLUMNS, ListExamResults,
+        RESULTS_PAGE, SummariseExam,
+    },
 };
 use results::Status;
 
@@ -36,6 +39,7 @@ impl Handler for ListExamResults {
                 })
             });
         let status = status.transpose()?;
+        let paging = Paging::new(self.skip, self.limit, RESULTS_PAGE)?;
         on_exam(&service, &self.exam, move |service, exam| {
             let view = View::listed(service, exam, self.publication)?;
             let rows = view.results.rows.iter().enumerate();
@@ -43,11 +47,7 @@ impl Handler for ListExamResults {
             let rank = |row: &results::Row| row.rank.filter(|_| row.is_declared()).unwrap_or(u32::MAX);
             let mut places: Vec<_> = wanted.map(|(place, row)| (rank(row), place)).collect();
             places.sort_unstable();
-            let page = places
-                .into_iter()
-                .skip(self.skip.unwrap_or_default() as usize)
-                .take(RESULTS_PAGE);
-            Ok(page.map(|(_, place)| view.line(place)).collect())
+            Ok(paging.rows(places).map(|(_, place)| view.line(place)).collect())
         })
         .await
     }

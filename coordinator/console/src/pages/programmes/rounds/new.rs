@@ -74,6 +74,7 @@ pub(crate) async fn page(cx: Context) -> PageResult {
     let list = ListRounds {
         programme: programme.name.clone(),
         skip: None,
+        limit: None,
     };
     let mut rounds = cx.call(list).await?.rounds;
     rounds.retain(|one| one.stage != RoundStage::Cancelled && !one.round.contains('.'));

@@ -257,6 +257,7 @@ pub(crate) async fn question(cx: Context) -> PageResult {
         item: question.item.0,
         medium: form.get("medium")?,
         skip,
+        limit: None,
     };
     let page = cx.call(request).await?;
     let title = t("objections.item_of_paper")

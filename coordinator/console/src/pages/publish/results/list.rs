@@ -50,6 +50,7 @@ pub(crate) async fn ranking(cx: Context) -> PageResult {
         publication: chosen.number(),
         status: cx.form.get("status")?,
         skip: Some(skip),
+        limit: None,
     };
     let rows = if has_closing(&chosen.exam) {
         cx.call(request).await?

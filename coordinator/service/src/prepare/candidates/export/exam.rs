@@ -87,6 +87,7 @@ impl CandidateExport {
                 candidate: Some(self.id),
                 personal: None,
                 skip: Some(all.len() as u32),
+                limit: None,
             };
             let page = self.ask(request).await?.rows;
             let is_last = page.len() < OBJECTIONS_PER_PAGE;

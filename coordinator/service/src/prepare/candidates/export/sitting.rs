@@ -95,6 +95,7 @@ impl CandidateExport {
                 candidate: Some(self.id),
                 all: true,
                 skip: Some(all.len() as u32),
+                limit: None,
             };
             let page = self.ask(request).await?.cases;
             let is_last = page.len() < CASES_AT_ONCE;

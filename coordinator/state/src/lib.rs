@@ -83,7 +83,7 @@ pub use subjects::{
     departures, differences, exam, examiners, hall_codes, held_marks, histories, incidents, irregularities,
     joint_draws, keys, lan, languages, locks, mark_changes, occupancy, officer_resets, one_pc, places, plans,
     portal, programme_lists, programmes, results, retirement, rounds, rulings, shares, shifts, shown_marks,
-    sites, slips, test_banks, venues, zone,
+    sites, slips, test_banks, tokens, venues, zone,
 };
 pub use tables::{
     cohorts::{Cohort, Group},
@@ -183,6 +183,8 @@ pub enum SubjectCommand {
     Rounds(rounds::RoundCommand) = 37,
     /// Sets the rule for a programme's certificates of completion, or issues or withdraws them.
     Completions(completions::CompletionCommand) = 38,
+    /// Adds or removes a token that acts for an examiner or a programme.
+    Tokens(tokens::TokenCommand) = 39,
 }
 
 impl SubjectCommand {
@@ -227,6 +229,7 @@ impl SubjectCommand {
             Self::ProgrammeLists(command) => command,
             Self::Rounds(command) => command,
             Self::Completions(command) => command,
+            Self::Tokens(command) => command,
         }
     }
 }
@@ -273,6 +276,7 @@ storage::any_table::tables! {
         rounds: rounds::Rounds = rounds::Rounds::new(),
         completions: completions::Completions = completions::Completions::new(),
         mark_changes: mark_changes::MarkChanges = mark_changes::MarkChanges::new(),
+        tokens: tokens::Tokens = tokens::Tokens::new(),
     }
 }
 
@@ -338,6 +342,7 @@ const GOLDEN: &[fn() -> tests::Golden] = &[
     programme_lists::golden,
     rounds::golden,
     completions::golden,
+    tokens::golden,
 ];
 
 #[cfg(test)]

@@ -46,5 +46,6 @@ pub mod shown_marks;
 pub mod sites;
 pub mod slips;
 pub mod test_banks;
+pub mod tokens;
 pub mod venues;
 pub mod zone;

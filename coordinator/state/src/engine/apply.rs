@@ -46,6 +46,7 @@ impl State {
         if let Ok(outcome) = &outcome {
             self.bring_back_test(used_test, (&stamped.command, stamped.at), &mut changes);
             self.begin_rule_of_two_if_due(&mut changes);
+            self.end_lapsed_tokens(&stamped.command, &mut changes);
             self.revise_exam_servers(exam_servers, stamped.at, &mut changes);
             self.record_watched(watch, stamped, outcome, &mut changes);
             let asked_by = draft.as_ref().and_then(|draft| draft.asked_by.as_deref());

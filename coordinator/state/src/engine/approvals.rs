@@ -198,8 +198,16 @@ impl State {
             Act::Subject(SubjectCommand::Debarments(command)) => command.describe(self),
             Act::Subject(SubjectCommand::Results(command)) => command.describe(self),
             Act::Subject(SubjectCommand::Shifts(command)) => command.describe(self),
-            Act::Subject(command) => format!("{act}: {}", command.rules().describe(self)),
-            _ => self.registry.describe(act) + &self.describe_revoked_tokens(act),
+            Act::Subject(command) => format!(
+                "{act}: {}{}",
+                command.rules().describe(self),
+                self.describe_lapsing_tokens(act)
+            ),
+            _ => {
+                self.registry.describe(act)
+                    + &self.describe_revoked_tokens(act)
+                    + &self.describe_lapsing_tokens(act)
+            }
         }
     }
 

@@ -19,6 +19,8 @@ pub enum Actor<'a> {
     Token(&'a str),
     /// An examiner who acts for a programme: her duty, her name, and the programme's short name.
     Acting(Duty, &'a str, &'a str),
+    /// A program with an owner's token: the token's name and number, such as `app#7`, and then its owner and maker in words.
+    Program(&'a str, &'a str),
 }
 
 /// How a person acts for a programme.
@@ -39,6 +41,7 @@ impl<'a> Actor<'a> {
         let acting = acting.into_iter().flat_map(|(name, programme)| {
             [Duty::Manager, Duty::Trainer].map(|duty| Self::Acting(duty, name, programme))
         });
+        let program = name.split_once(" for ");
         [
             Self::Officer(name),
             Self::Examiner(name),
@@ -47,6 +50,7 @@ impl<'a> Actor<'a> {
         ]
         .into_iter()
         .chain(acting)
+        .chain(program.map(|(label, behalf)| Self::Program(label, behalf)))
         .find(|actor| actor.prefix() == prefix)
     }
 
@@ -55,7 +59,8 @@ impl<'a> Actor<'a> {
         | Self::Examiner(name)
         | Self::User(name)
         | Self::Token(name)
-        | Self::Acting(_, name, _)) = self;
+        | Self::Acting(_, name, _)
+        | Self::Program(name, _)) = self;
         name
     }
 
@@ -67,6 +72,7 @@ impl<'a> Actor<'a> {
             Self::Token(_) => "token",
             Self::Acting(Duty::Manager, ..) => "manager",
             Self::Acting(Duty::Trainer, ..) => "trainer",
+            Self::Program(..) => "program",
         }
     }
 }
@@ -76,6 +82,7 @@ impl fmt::Display for Actor<'_> {
         write!(f, "{} {}", self.prefix(), self.name())?;
         match self {
             Self::Acting(_, _, programme) => write!(f, " ({programme})"),
+            Self::Program(_, behalf) => write!(f, " for {behalf}"),
             Self::Officer(_) | Self::Examiner(_) | Self::User(_) | Self::Token(_) => Ok(()),
         }
     }
@@ -92,6 +99,7 @@ mod tests {
             (Actor::User("officer Asha"), "user officer Asha"),
             (Actor::Examiner("Meera"), "examiner Meera"),
             (Actor::Token("ops"), "token ops"),
+            (Actor::Program("app#7", "A for B"), "program app#7 for A for B"),
             (
                 Actor::Acting(Duty::Manager, "Meera", "fln"),
                 "manager Meera (fln)",

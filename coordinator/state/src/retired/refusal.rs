@@ -192,6 +192,7 @@ impl State {
             | SubjectCommand::ProgrammeLists(_)
             | SubjectCommand::Rounds(_)
             | SubjectCommand::Completions(_)
+            | SubjectCommand::Tokens(_)
             | SubjectCommand::Rulings(_) => Ok(()),
         }
     }

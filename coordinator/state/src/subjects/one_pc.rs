@@ -129,7 +129,7 @@ impl State {
     /// alone, a marker or other non-officer still does. An examiner never does, because she reaches only her tests.
     pub fn needs_countersignature(&self, by: &str) -> bool {
         match Actor::parse(by) {
-            Some(Actor::Examiner(_) | Actor::Acting(..)) => false,
+            Some(Actor::Examiner(_) | Actor::Acting(..) | Actor::Program(..)) => false,
             Some(Actor::User(_) | Actor::Token(_)) => self.has_officers() || self.approves_alone(),
             Some(Actor::Officer(_)) | None => self.has_officers(),
         }

@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 
 pub use self::command::{ListCommand, ListImport, StagedMember};
 #[cfg(test)]
-pub(crate) use self::golden::golden;
+pub(crate) use self::golden::{golden, member as golden_member};
 use super::{class_lists::ListRow, examiner_id::ExaminerId};
 use crate::{
     model::{

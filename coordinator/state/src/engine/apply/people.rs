@@ -19,7 +19,7 @@ impl State {
         let (registry, at) = (&mut self.registry, stamped.at);
         match &stamped.command {
             Command::Decide { act, officer } => match Actor::parse(&stamped.by) {
-                Some(Actor::Examiner(name) | Actor::Acting(_, name, _)) => {
+                Some(Actor::Examiner(name) | Actor::Acting(_, name, _) | Actor::Program(name, _)) => {
                     self.decide_as_examiner(act, name, at, changes)
                 }
                 _ => self.decide_act(act, officer.as_deref(), at, changes),

@@ -7,6 +7,7 @@
 //! 4. A candidate number enters only its owner's tests, and only that owner replaces its code.
 //!
 //! A programme's managers and trainers count as the programme here. `programmes::wall` has their further rules.
+//! Likewise a token counts as its owner, with the further rules in `tokens::wall`.
 
 use std::collections::BTreeSet;
 
@@ -101,6 +102,7 @@ impl State {
             self.check_numbers(examiner, &stamped.command)?;
             self.check_colleague(examiner, &stamped.command)?;
             self.check_programme_wall(author, &stamped.command)?;
+            self.check_token_wall(author.map(|one| one.person), stamped)?;
         }
         self.check_planned_batch(&stamped.command)?;
         self.check_district_of_test(&stamped.command)
@@ -416,6 +418,7 @@ fn things_of_subject(command: &SubjectCommand) -> Vec<Thing<'_>> {
         S::ProgrammeLists(command) => vec![New(Side::Examiner(command.programme()))],
         S::Programmes(command) => vec![command.managed().map_or(Forbidden, |id| New(Side::Examiner(id)))],
         S::Completions(command) => vec![command.managed().map_or(Forbidden, |id| New(Side::Examiner(id)))],
+        S::Tokens(command) => Vec::from_iter(command.owner().map(|id| New(Side::Examiner(id)))),
         S::ClassLists(command) => [Exam(command.exam())]
             .into_iter()
             .chain(command.people().map(Person))

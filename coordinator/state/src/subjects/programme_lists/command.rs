@@ -61,6 +61,29 @@ impl ListCommand {
     }
 }
 
+impl State {
+    /// Whether a row of an import gives its person a trainer whom the programme's list does not name yet.
+    pub fn names_new_trainer(&self, programme: ExaminerId, row: &StagedMember) -> bool {
+        !row.new_trainer.is_empty() || self.has_unlisted_trainer(programme, &row.member)
+    }
+
+    /// Whether `command` would make somebody a trainer of its programme.
+    pub(crate) fn appoints_trainer(&self, command: &ListCommand) -> bool {
+        let programme = command.programme();
+        let is_new = |row: &StagedMember| self.names_new_trainer(programme, row);
+        match command {
+            ListCommand::Stage(_, _, rows) => rows.iter().any(is_new),
+            ListCommand::Commit(_) => self.staged(programme).any(is_new),
+            ListCommand::Change(_, _, member) => self.has_unlisted_trainer(programme, member),
+        }
+    }
+
+    fn has_unlisted_trainer(&self, programme: ExaminerId, member: &Member) -> bool {
+        let trainer = member.group.trainer.filter(|_| !member.is_removed);
+        trainer.is_some_and(|one| !self.lists_trainer(programme, one))
+    }
+}
+
 impl Rules for ListCommand {
     fn spec(&self) -> CommandSpec {
         let (name, retry, audit) = match self {

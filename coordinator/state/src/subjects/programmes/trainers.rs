@@ -29,7 +29,7 @@ impl State {
         all.map(|((_, trainer), ())| ExaminerId(trainer.0))
     }
 
-    pub(super) fn lists_trainer(&self, programme: ExaminerId, trainer: ExaminerId) -> bool {
+    pub(crate) fn lists_trainer(&self, programme: ExaminerId, trainer: ExaminerId) -> bool {
         let key = (Number(programme.0), Number(trainer.0));
         self.subjects.programmes.trainers.contains(&key)
     }

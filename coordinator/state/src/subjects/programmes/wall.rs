@@ -21,7 +21,7 @@ use crate::{
     },
 };
 
-/// An examiner who issues a command.
+/// An examiner who issues a command, herself or through a token that she made.
 #[derive(Clone, Copy)]
 pub(crate) struct Author {
     /// Whose tests, papers and people the command may name: the person's own, or a programme's.
@@ -48,6 +48,11 @@ impl State {
                     Duty::Trainer => self.trainers(owner).find(|id| is_named(id, name)),
                 };
                 (name, found.map(|person| (owner, person, duty == Duty::Trainer)))
+            }
+            Some(Actor::Program(label, _)) => {
+                let token = self.token_labelled(label);
+                let token = token.ok_or_else(|| Rejection::UnknownToken(label.into()))?;
+                (label, Some((token.owner, token.maker, false)))
             }
             Some(Actor::Officer(_) | Actor::User(_) | Actor::Token(_)) | None => return Ok(None),
         };

@@ -123,7 +123,9 @@ fn own_state(first: &SubjectCommand) -> Option<State> {
         SubjectCommand::Examiners(_) => crate::examiners::prepare_golden(),
         SubjectCommand::TestBanks(_) => with_uploaded_banks(),
         SubjectCommand::ShownMarks(_) => with_a_test(),
-        SubjectCommand::ProgrammeLists(_) => crate::programmes::with_programme().state,
+        SubjectCommand::ProgrammeLists(_) | SubjectCommand::Tokens(_) => {
+            crate::programmes::with_programme().state
+        }
         SubjectCommand::Rounds(_) => crate::rounds::prepare_golden(),
         SubjectCommand::Programmes(_) => crate::programmes::prepare_golden(),
         SubjectCommand::Completions(_) => crate::completions::prepare_golden(),
@@ -279,6 +281,11 @@ fn apply(state: &mut State, command: SubjectCommand) -> String {
         is_older || command.spec().level <= LEVEL,
         "{command:?} needs a higher LEVEL"
     );
+    // Only its maker adds an owner's token.
+    let by = match command {
+        SubjectCommand::Tokens(_) => "manager Farid (fln)",
+        _ => "ops",
+    };
     let steps = if command.rules().needs_two_officers(state) {
         ["Asha", "Balu"]
             .map(|officer| decide(Act::Subject(command.clone()), Some(officer)))
@@ -287,7 +294,8 @@ fn apply(state: &mut State, command: SubjectCommand) -> String {
         vec![Command::Subject(command)]
     };
     for command in steps {
-        must_apply(state, command);
+        let (at, by) = (Instant(100), by.into());
+        state.apply(&crate::Stamped { at, by, command }).outcome.unwrap();
     }
     let Some(entry) = state.audit_from(1).skip(entries).last() else {
         return format!("level {level}");

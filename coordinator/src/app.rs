@@ -287,10 +287,7 @@ fn serve(
         seat_seeds: seat_seeds(),
     };
     let service = Service::start(deps, tasks);
-    let router = ops_http::router(&service, Duration::from_millis(settings.ops.read_timeout_ms));
-    tasks.spawn("ops", listener.serve(router, tasks.child_token()));
-    let pages = lan_certificates::console_settings(&settings.console, &data.join(IDENTITY_DIRECTORY));
-    console::start(&service, &pages, &settings.ops, page, tasks);
+    serve_http(&service, settings, data, page, listener, tasks);
     tasks.spawn(
         "backup-watch",
         backup_watch::run(centre.clone(), data.to_owned(), tasks.child_token()),
@@ -341,6 +338,30 @@ impl Running {
         self.endpoint.shutdown().await;
         outcome
     }
+}
+
+/// Starts the ops API on `listener`, and the console.
+fn serve_http(
+    service: &Service,
+    settings: &CoordinatorSettings,
+    data: &Path,
+    page: PageFiles,
+    listener: Listener,
+    tasks: &Tasks,
+) {
+    let (read_timeout, proxies) = (
+        Duration::from_millis(settings.ops.read_timeout_ms),
+        &settings.http.trusted_proxies,
+    );
+    let router = ops_http::router(service, read_timeout).merge(ops_http::probes(service));
+    tasks.spawn(
+        "ops",
+        listener
+            .behind(proxies.clone())
+            .serve(router, tasks.child_token()),
+    );
+    let pages = lan_certificates::console_settings(&settings.console, &data.join(IDENTITY_DIRECTORY));
+    console::start(service, &pages, &settings.ops, proxies, page, tasks);
 }
 
 async fn listener(settings: &CoordinatorSettings, identity: &Path) -> Result<(Listener, InUse)> {

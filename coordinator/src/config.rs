@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use cluster::{backup::BackupSettings, gateway::GatewaySettings, raft::RaftSettings};
 use console::ConsoleSettings;
-use daemon::{LogSettings, Settings, SettingsError};
+use daemon::{LogSettings, Settings, SettingsError, TrustedProxies};
 use ops_http::OpsSettings;
 use serde::{Deserialize, Serialize};
 use service::TestSettings;
@@ -28,6 +28,7 @@ pub struct CoordinatorSettings {
     pub link: LinkSettings,
     pub ops: OpsSettings,
     pub console: ConsoleSettings,
+    pub http: HttpSettings,
     /// The limits for nodes' connections.
     pub gateway: GatewaySettings,
     pub raft: RaftSettings,
@@ -48,6 +49,7 @@ impl Default for CoordinatorSettings {
             link: LinkSettings::default(),
             ops: OpsSettings::default(),
             console: ConsoleSettings::default(),
+            http: HttpSettings::default(),
             gateway: GatewaySettings::default(),
             raft: RaftSettings::default(),
             disk: DiskSettings::default(),
@@ -101,6 +103,14 @@ impl LinkSettings {
             &self.advertise
         }
     }
+}
+
+/// What the ops API and the console have in common.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct HttpSettings {
+    /// The reverse proxies whose `X-Forwarded-For` names the client, for the sign-in limits and the audit log.
+    pub trusted_proxies: TrustedProxies,
 }
 
 /// The free space reserved on the disk that contains the data directory.

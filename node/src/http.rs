@@ -38,6 +38,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use daemon::TrustedProxies;
 use serde::{Deserialize, Serialize};
 
 pub use backend::Backend;
@@ -65,6 +66,8 @@ pub struct Settings {
     /// An extra address, usually port 80, at which plain HTTP requests are directed to HTTPS. The HTTPS port always
     /// does that too.
     pub landing_address: Option<SocketAddr>,
+    /// The reverse proxies whose `X-Forwarded-For` names the client. All their connections count as one address's.
+    pub trusted_proxies: TrustedProxies,
     /// The maximum number of concurrent connections. A further one takes the place of the slowest, first of the
     /// addresses that have the most.
     pub connections_max: usize,
@@ -107,6 +110,7 @@ impl Default for Settings {
             key_file: None,
             plain_address: None,
             landing_address: None,
+            trusted_proxies: TrustedProxies::default(),
             connections_max: 16_384,
             requests_max: 2_048,
             body_bytes_max: 128 * 1024,

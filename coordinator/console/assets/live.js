@@ -9,7 +9,7 @@ const RETRY_MS = 1_000;
 
 export async function stayLive() {
   const hasLiveContent = document.querySelector("#page [data-live]") !== null;
-  const address = hasLiveContent ? location.pathname + location.search : "/live";
+  const address = hasLiveContent ? location.pathname + location.search : "/layout";
   let [tag, heard] = ["", Date.now()];
   const showAge = () => document.body.classList.toggle("stale", Date.now() - heard > STALE_AFTER_MS);
   setInterval(showAge, RETRY_MS);

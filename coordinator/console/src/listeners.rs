@@ -4,7 +4,7 @@
 use std::{fs, net::SocketAddr, path::PathBuf, sync::Arc, time::Duration};
 
 use anyhow::{Context, ensure};
-use daemon::Tasks;
+use daemon::{Tasks, TrustedProxies};
 use export::preview::PageFiles;
 use link::https::InUse;
 use ops_http::{Listener, OpsSettings, TlsSource};
@@ -55,6 +55,7 @@ pub fn start(
     service: &Service,
     settings: &ConsoleSettings,
     ops: &OpsSettings,
+    proxies: &TrustedProxies,
     page: PageFiles,
     tasks: &Tasks,
 ) {
@@ -76,14 +77,10 @@ pub fn start(
             settings.connections_max,
             read_timeout,
         )
+        .behind(proxies.clone())
         .redirecting_plain_http();
-        tasks.spawn(
-            "console",
-            listener.serve(
-                dispatch::router(&site, routes::all(&site), page),
-                tasks.child_token(),
-            ),
-        );
+        let router = dispatch::router(&site, routes::all(&site), page).merge(ops_http::probes(service));
+        tasks.spawn("console", listener.serve(router, tasks.child_token()));
         tracing::info!(%address, "the console runs");
         Ok(())
     };

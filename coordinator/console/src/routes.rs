@@ -68,7 +68,7 @@ fn people_and_machines() -> Vec<Route> {
     routes! {
         Get "/", access::accounts::GetCaller => sign_in::home;
         Get "/{*unknown}", access::accounts::GetCaller => sign_in::unknown;
-        Get "/live", access::accounts::GetCaller => sign_in::layout_only;
+        Get "/layout", access::accounts::GetCaller => sign_in::layout_only;
         Get "/sign-in", access::accounts::SignIn => sign_in::page;
         Post "/sign-in", access::accounts::SignIn => sign_in::sign_in;
         Get "/activate", access::accounts::ActivateAccount => sign_in::activation;

@@ -1,11 +1,12 @@
 //! The ops API, which serves the [`service`] over HTTPS and JSON at every coordinator. This adapter decodes requests,
 //! encodes results and errors, and decides nothing. `docs/reference/ops-api.md` is its manual.
 //!
-//! The console uses the same [`Listener`], body limits and status codes.
+//! The console uses the same [`Listener`], [`probes()`], body limits and status codes.
 
 mod advice;
 mod body;
 mod listener;
+mod probes;
 mod problem;
 mod router;
 
@@ -14,6 +15,7 @@ use serde::{Deserialize, Serialize};
 pub use self::{
     body::read as read_body,
     listener::{Listener, ListenerError, TlsSource},
+    probes::probes,
     problem::status_of,
     router::router,
 };

@@ -8,8 +8,12 @@ use axum::{
     http::{HeaderMap, StatusCode, Uri, header, uri::Authority},
     response::Redirect,
 };
-use daemon::CancellationToken;
-use hyper::service::{Service, service_fn};
+use daemon::{CancellationToken, TrustedProxies};
+use hyper::{
+    Request,
+    body::Incoming,
+    service::{Service, service_fn},
+};
 use hyper_util::{
     rt::{TokioIo, TokioTimer},
     service::TowerToHyperService,
@@ -53,6 +57,13 @@ pub struct Listener {
     plain_router: Option<Router>,
     connections: Arc<Semaphore>,
     header_within: Duration,
+    proxies: TrustedProxies,
+}
+
+/// The other end of a connection.
+struct Peer {
+    address: SocketAddr,
+    proxies: TrustedProxies,
 }
 
 impl Listener {
@@ -92,7 +103,14 @@ impl Listener {
             plain_router: None,
             connections: Arc::new(Semaphore::new(connections_max)),
             header_within,
+            proxies: TrustedProxies::default(),
         }
+    }
+
+    /// Makes the listener take a client's address from the requests of these `proxies`.
+    #[must_use]
+    pub fn behind(self, proxies: TrustedProxies) -> Self {
+        Self { proxies, ..self }
     }
 
     /// Makes the listener redirect plain HTTP requests to HTTPS, for browsers. An API must not do this, because its
@@ -127,7 +145,11 @@ impl Listener {
                 continue;
             };
             let tls = self.tls.as_ref().map(|settings| TlsAcceptor::from(settings()));
-            let Ok(peer) = socket.peer_addr() else { continue };
+            let Ok(address) = socket.peer_addr() else { continue };
+            let peer = Peer {
+                address,
+                proxies: self.proxies.clone(),
+            };
             let (router, stop) = (router.clone(), stop.clone());
             let (plain_router, header_within) = (self.plain_router.clone(), self.header_within);
             connections.spawn(async move {
@@ -184,14 +206,17 @@ fn https_url(headers: &HeaderMap, uri: &Uri) -> Option<String> {
 
 async fn serve_connection(
     stream: impl AsyncRead + AsyncWrite + Unpin,
-    peer: SocketAddr,
+    peer: Peer,
     router: Router,
     header_within: Duration,
     stop: CancellationToken,
 ) {
     let routes = TowerToHyperService::new(router);
-    let service = service_fn(move |mut request| {
-        request.extensions_mut().insert(peer);
+    let service = service_fn(move |mut request: Request<Incoming>| {
+        let client = peer.proxies.client(peer.address.ip(), request.headers());
+        request
+            .extensions_mut()
+            .insert(SocketAddr::new(client, peer.address.port()));
         routes.call(request)
     });
     let mut connection = std::pin::pin!(

@@ -1,5 +1,5 @@
-//! The running portal: two listeners, and one periodic task that refreshes the files, the TLS certificate and the
-//! metrics.
+//! The running portal: two listeners, a periodic task that refreshes the files, the TLS certificate and the metrics,
+//! and one that tries the disk.
 
 use std::{net::SocketAddr, sync::Arc, time::Duration};
 
@@ -58,6 +58,9 @@ impl App {
         };
 
         portal.tend();
+        let disk = portal.disk.clone();
+        disk.try_writing();
+        tasks.spawn_periodic("disk-trial", TEND_EVERY, move |_| disk.try_writing());
         let admission = Arc::new(Admission::for_the_public(http, portal.metrics.shed.clone()));
         let site = PublicSite::new(portal.clone(), admission.clone(), http);
         tasks.spawn(

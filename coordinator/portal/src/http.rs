@@ -26,7 +26,7 @@ mod workers;
 use std::{net::IpAddr, sync::Arc};
 
 use hyper::{
-    Request,
+    Request, StatusCode,
     body::Incoming,
     header::{self, HeaderMap, HeaderValue},
     http::request::Parts,
@@ -51,7 +51,7 @@ const ZONE_DAYS_BACK: i64 = 3650;
 pub(crate) struct PublicSite {
     portal: Arc<Portal>,
     admission: Arc<Admission>,
-    is_behind_proxy: bool,
+    settings: HttpSettings,
     files: StaticFiles,
     /// The encoded reply for `/api/v1/board`, cached because every visitor requests it.
     board: Cache<((u64, usize), bool), Encoded>,
@@ -71,7 +71,7 @@ impl PublicSite {
             files: StaticFiles::new(&portal.invitation.url),
             portal,
             admission,
-            is_behind_proxy: settings.behind_proxy,
+            settings: settings.clone(),
             board: Cache::new(0),
             go: Cache::new(0),
             bodies: Bodies::new(),
@@ -84,6 +84,8 @@ impl PublicSite {
     async fn dispatch(&self, route: Route, head: &Parts, body: &mut RequestBody, peer: Peer) -> Reply {
         match route {
             Route::Health => reply::text("ok\n"),
+            Route::Ready if !self.portal.disk.can_store() => reply::empty(StatusCode::SERVICE_UNAVAILABLE),
+            Route::Live | Route::Ready => reply::empty(StatusCode::OK),
             // This costs no more than the busy page, and a crowd at the marks must not keep anybody from a test.
             Route::Go => go::respond(self, &head.headers),
             Route::Centre(route) => centre::respond(self, route, head, body, peer).await,
@@ -96,7 +98,7 @@ impl PublicSite {
             }
             Route::Page => self.files.respond(head).unwrap_or_else(|| refusal::no_page(head)),
             Route::Api(route) => {
-                let address = self.forwarded_for(&head.headers).unwrap_or(peer.address);
+                let address = self.client(peer.address, &head.headers);
                 let done = visitors::respond(self, route, head, body, address).await;
                 let mut reply = done.unwrap_or_else(|error| refusal::to_visitor(&self.portal, error));
                 let (catalogue, now) = (self.portal.library.catalogue(), self.portal.now());
@@ -110,18 +112,12 @@ impl PublicSite {
         }
     }
 
-    /// Returns the client's address from `X-Forwarded-For`, if behind a proxy. Only the last entry is trusted, because
-    /// the proxy appends it; the client controls the others.
-    fn forwarded_for(&self, headers: &HeaderMap) -> Option<IpAddr> {
-        let last = headers
-            .get_all("x-forwarded-for")
-            .iter()
-            .next_back()
-            .filter(|_| self.is_behind_proxy)?;
-        let hop = last.as_bytes().rsplit(|byte| *byte == b',').next()?;
-        let hop = str::from_utf8(hop).ok()?.trim();
-        let with_port = || hop.parse::<std::net::SocketAddr>().ok().map(|one| one.ip());
-        hop.parse().ok().or_else(with_port)
+    fn client(&self, peer: IpAddr, headers: &HeaderMap) -> IpAddr {
+        if self.settings.is_proxy(peer) {
+            self.settings.trusted_proxies.client_behind(peer, headers)
+        } else {
+            peer
+        }
     }
 }
 

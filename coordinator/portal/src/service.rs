@@ -33,7 +33,7 @@ pub(crate) struct Portal {
     pub(crate) uploads: Uploads,
     pub(crate) objections: Objections,
     pub(crate) metrics: PortalMetrics,
-    disk: Disk,
+    pub(crate) disk: Disk,
     guessing: Guessing,
 }
 

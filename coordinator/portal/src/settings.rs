@@ -1,12 +1,12 @@
 //! The portal's settings: defaults, then `portal.toml`, then the environment. Each field's comment is its documentation.
 
 use std::{
-    net::{Ipv4Addr, SocketAddr, SocketAddrV4},
+    net::{IpAddr, Ipv4Addr, SocketAddr, SocketAddrV4},
     num::{NonZeroU32, NonZeroUsize},
     path::{Path, PathBuf},
 };
 
-use daemon::{LogSettings, Settings, SettingsError};
+use daemon::{LogSettings, Settings, SettingsError, TrustedProxies};
 use serde::{Deserialize, Serialize};
 
 /// The environment variable that names the data directory. It is not a setting.
@@ -29,8 +29,10 @@ pub(crate) struct PortalSettings {
 pub(crate) struct HttpSettings {
     /// The address to which candidates and the centre connect. `0.0.0.0` includes IPv6.
     pub(crate) address: SocketAddr,
-    /// Whether to serve plain HTTP, and trust the last entry of `X-Forwarded-For`.
+    /// Whether to serve plain HTTP. Unless `trusted_proxies` names any, whoever connects then counts as the proxy.
     pub(crate) behind_proxy: bool,
+    /// The reverse proxies whose `X-Forwarded-For` names the client.
+    pub(crate) trusted_proxies: TrustedProxies,
     /// The certificate chain in PEM. It is loaded again when it changes.
     pub(crate) certificate_file: PathBuf,
     /// The certificate's private key in PEM, which may be in the same file as the chain.
@@ -41,7 +43,7 @@ pub(crate) struct HttpSettings {
     /// closed.
     pub(crate) connections_max: NonZeroUsize,
     /// The maximum number of connections from one IPv4 address or IPv6 /64, which a whole town may share. It does not
-    /// apply behind a proxy.
+    /// apply to a proxy.
     pub(crate) connections_per_address_max: NonZeroUsize,
     /// The timeout for a TLS handshake, and for the wait for a request's head.
     pub(crate) idle_seconds: NonZeroU32,
@@ -68,11 +70,19 @@ pub(crate) struct DiskSettings {
     pub(crate) reserve_mib: u32,
 }
 
+impl HttpSettings {
+    /// Returns whether a connection from `peer` is a reverse proxy's.
+    pub(crate) fn is_proxy(&self, peer: IpAddr) -> bool {
+        self.trusted_proxies.contains(peer) || (self.behind_proxy && self.trusted_proxies.is_empty())
+    }
+}
+
 impl Default for HttpSettings {
     fn default() -> Self {
         Self {
             address: (Ipv4Addr::UNSPECIFIED, 443).into(),
             behind_proxy: false,
+            trusted_proxies: TrustedProxies::default(),
             certificate_file: "/etc/pariksha-portal/chain.pem".into(),
             key_file: "/etc/pariksha-portal/key.pem".into(),
             metrics_address: (Ipv4Addr::LOCALHOST, 7601).into(),

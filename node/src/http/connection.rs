@@ -129,8 +129,12 @@ impl ConnectionContext {
         let Some(acceptor) = acceptor else {
             return self.requests(Box::new(stream), peer).await;
         };
-        if stream.local_addr().is_ok_and(|own| own.ip() != peer.address.ip()) {
-            self.backend.note_visitor(peer.address.ip());
+        // A proxy's health checks are no sign that a hall reaches this node. The requests that it forwards are.
+        let from = peer.address.ip();
+        if stream.local_addr().is_ok_and(|own| own.ip() != from)
+            && !self.settings.trusted_proxies.contains(from)
+        {
+            self.backend.note_visitor(from);
         }
         // Box the future, so that its memory is freed when the handshake is over.
         if let Some(stream) = Box::pin(self.handshake(stream, peer, acceptor)).await {

@@ -1,16 +1,23 @@
-//! `GET /ready`: tells the portal's page `/go` whether this node can sign anybody in. The reply is empty, so a page of
-//! any origin may read it.
+//! `GET /live` and `GET /ready`, for load balancers, container engines and the portal's page `/go`. The status is the
+//! whole reply, so anybody may ask, and a page of any origin may read it.
 
 use axum::{
+    Router,
     extract::State,
     http::{HeaderMap, HeaderValue, StatusCode, header},
+    routing::get,
 };
 
 use super::backend::Backend;
 
-pub(super) const PATH: &str = "/ready";
+pub(super) fn router() -> Router<Backend> {
+    Router::new()
+        .route("/live", get(async || [(header::CACHE_CONTROL, "no-store")]))
+        .route("/ready", get(ready))
+}
 
-pub(super) async fn answer(State(backend): State<Backend>, asked: HeaderMap) -> (StatusCode, HeaderMap) {
+/// Reports whether this node can sign candidates in and store their answers. Neither needs the line or the other node.
+async fn ready(State(backend): State<Backend>, asked: HeaderMap) -> (StatusCode, HeaderMap) {
     let mut headers = HeaderMap::new();
     headers.insert(header::CACHE_CONTROL, HeaderValue::from_static("no-store"));
     if let Some(origin) = asked.get(header::ORIGIN) {
@@ -21,8 +28,10 @@ pub(super) async fn answer(State(backend): State<Backend>, asked: HeaderMap) -> 
             HeaderValue::from_static("true"),
         );
     }
-    match backend.feed().catalogue().district {
-        Some(_) => (StatusCode::NO_CONTENT, headers),
-        None => (StatusCode::SERVICE_UNAVAILABLE, headers),
+    let catalogue = backend.feed().catalogue();
+    if catalogue.district.is_some() && !catalogue.has_left && backend.attempts().log().can_append() {
+        (StatusCode::OK, headers)
+    } else {
+        (StatusCode::SERVICE_UNAVAILABLE, headers)
     }
 }

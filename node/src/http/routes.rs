@@ -147,7 +147,15 @@ impl Routes {
     }
 
     async fn routed(&self, peer: PeerAddress, mut request: Request<Body>) -> Response {
-        request.extensions_mut().insert(peer);
+        let client = self
+            .backend
+            .settings()
+            .trusted_proxies
+            .client(peer.0, request.headers());
+        if client != peer.0 {
+            self.backend.note_visitor(client);
+        }
+        request.extensions_mut().insert(PeerAddress(client));
         // Box the future, so that it does not enlarge the future of a connection that only saves.
         let answered = Box::pin(self.table.clone().oneshot(request));
         match answered.await {
@@ -166,7 +174,7 @@ fn table(mut backend: Backend) -> Router {
         router.route(&format!("/api/v1{}", route.operation.path), route.handler)
     });
     v1.route("/api/openapi.json", get(openapi))
-        .route(probe::PATH, get(probe::answer))
+        .merge(probe::router())
         .method_not_allowed_fallback(async || Problem::method_not_allowed())
         .nest("/api", Router::new().fallback(async || Problem::not_found()))
         .merge(hall.unwrap_or_default())

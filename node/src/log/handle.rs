@@ -88,6 +88,15 @@ impl Log {
         Ok(committed)
     }
 
+    /// Returns whether an append could succeed now: the disk has room and answers, and the committer runs.
+    pub fn can_append(&self) -> bool {
+        let shared = &self.shared;
+        shared.disk.too_full().is_none()
+            && !shared.fork.is_forked()
+            && !shared.requests.is_closed()
+            && !shared.pulse.hangs()
+    }
+
     /// Returns the current durability of the committed record at `sequence` of this log.
     pub fn durability_now(&self, sequence: Sequence) -> Durability {
         if *self.shared.copied.borrow() >= sequence {

@@ -6,11 +6,12 @@
 //! write that hangs stops the watchdog from being fed.
 
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 
 use sd_notify::NotifyState;
 use tokio::task::JoinSet;
+use tokio::time::Instant;
 
 /// The number of times that the watchdog is fed within its timeout.
 const FEEDS: u32 = 6;
@@ -21,11 +22,20 @@ const PROGRESS_EVERY: Duration = Duration::from_millis(if cfg!(test) { 1 } else 
 const PROGRESS_BYTES_MIN: u64 = 64 << 10;
 /// Each report of progress extends systemd's start timeout to at least ten minutes from then.
 const EXTENSION_US: u32 = 600_000_000;
+/// A piece of work that has lasted this long hangs.
+const HANGS_AFTER: Duration = Duration::from_secs(10);
 
-/// Detects that a thread is stuck in one piece of work. Clones share the counter, which is incremented before and after
-/// each piece, and so is odd during one.
+/// Detects that a thread is stuck in one piece of work. Clones watch the same thread.
 #[derive(Debug, Clone, Default)]
-pub struct LivenessProbe(Arc<AtomicU64>);
+pub struct LivenessProbe(Arc<Pieces>);
+
+#[derive(Debug, Default)]
+struct Pieces {
+    /// It is incremented before and after each piece, and so is odd during one.
+    counter: AtomicU64,
+    /// When the piece in progress began.
+    began: Mutex<Option<Instant>>,
+}
 
 /// Feeds the watchdog until it is dropped.
 #[derive(Debug)]
@@ -37,16 +47,31 @@ pub struct Service {
 impl LivenessProbe {
     /// Runs `work`, which must finish soon. The probe counts the thread as busy until it returns.
     pub fn during<T>(&self, work: impl FnOnce() -> T) -> T {
-        self.0.fetch_add(1, Ordering::Relaxed);
+        self.0.counter.fetch_add(1, Ordering::Relaxed);
+        *self.began() = Some(Instant::now());
         let done = work();
-        self.0.fetch_add(1, Ordering::Relaxed);
+        *self.began() = None;
+        self.0.counter.fetch_add(1, Ordering::Relaxed);
         done
+    }
+
+    /// Returns whether the piece of work in progress has lasted ten seconds, as a write to a failing disk can.
+    pub fn hangs(&self) -> bool {
+        self.hangs_at(Instant::now())
+    }
+
+    fn hangs_at(&self, now: Instant) -> bool {
+        self.began().is_some_and(|began| now - began >= HANGS_AFTER)
+    }
+
+    fn began(&self) -> MutexGuard<'_, Option<Instant>> {
+        self.0.began.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Returns whether the thread is still in the same piece of work as at the previous check. `before` keeps the
     /// counter between checks.
     fn is_stuck(&self, before: &mut u64) -> bool {
-        let now = self.0.load(Ordering::Relaxed);
+        let now = self.0.counter.load(Ordering::Relaxed);
         std::mem::replace(before, now) == now && now % 2 == 1
     }
 }
@@ -160,5 +185,15 @@ mod tests {
         }
         assert!(probe.during(|| !probe.is_stuck(&mut before) && probe.is_stuck(&mut before)));
         assert!(!probe.is_stuck(&mut before), "it came back");
+    }
+
+    #[test]
+    fn a_write_hangs_after_ten_seconds_and_no_longer_once_it_is_back() {
+        let (probe, later) = (LivenessProbe::default(), || Instant::now() + HANGS_AFTER);
+        assert_eq!(
+            probe.during(|| (probe.hangs(), probe.hangs_at(later()))),
+            (false, true)
+        );
+        assert!(!probe.hangs_at(later()));
     }
 }

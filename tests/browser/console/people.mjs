@@ -15,7 +15,7 @@ const WATCHERS = "viewer district officer engineer auditor";
 
 /** Who may use an address. The first pattern that fits counts. */
 const ALLOWED = [
-  [/ \/(live|me|me\/shares.*|sign-in.*|sign-out|activate|first|machines\/certificate|\{\*unknown\})?$/u, ALL],
+  [/ \/(layout|me|me\/shares.*|sign-in.*|sign-out|activate|first|machines\/certificate|\{\*unknown\})?$/u, ALL],
   [/^Get \/(exams|exams\/\{exam\}(\/marking)?)$/u, `${WATCHERS} content marker`],
   [/ \/tests$/u, WATCHERS],
   [/ \/banks/u, "officer"],

@@ -295,6 +295,16 @@ impl Centre {
         is_any && self.spaces().into_iter().filter(is_critical).count() * 2 > self.members().len()
     }
 
+    /// Returns whether a change that is proposed here could be stored now. It asks no other coordinator. A disk that is
+    /// only nearly full still stores everything but uploads.
+    pub fn can_store(&self) -> bool {
+        self.leader().is_some()
+            && self.hears_majority()
+            && !self.was_removed(self.id())
+            && self.own_space().state != SpaceState::Critical
+            && !self.is_out_of_room()
+    }
+
     pub(crate) fn own_space(&self) -> Space {
         self.inner.own.disk.space()
     }

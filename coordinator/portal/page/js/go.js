@@ -22,7 +22,7 @@ function examServers() {
 /** @param {string} url */
 async function probe(url) {
   const reply = await fetch(`${url}/ready`, { credentials: "include", signal: AbortSignal.timeout(PATIENCE_MS) });
-  if (reply.status !== 204) throw new Error("not ready");
+  if (!reply.ok) throw new Error("not ready");
   return url;
 }
 

@@ -30,6 +30,8 @@ pub(crate) struct Admission {
     reserved: Quota<Network>,
     centre_addresses: Mutex<VecDeque<IpAddr>>,
     dropped: Counter,
+    /// Says which addresses are proxies, and so have no limit of their own.
+    settings: HttpSettings,
 }
 
 impl Admission {
@@ -39,18 +41,10 @@ impl Admission {
             settings.connections_max.get(),
             settings.connections_per_address_max.get(),
         );
-        if settings.behind_proxy {
-            Self::new(
-                Quota::new(all, all),
-                Quota::new(OVERFLOW_MAX, OVERFLOW_MAX),
-                dropped,
-            )
-        } else {
-            Self::new(
-                Quota::new(all, each),
-                Quota::new(OVERFLOW_MAX, OVERFLOW_MAX / 4),
-                dropped,
-            )
+        let overflow = Quota::new(OVERFLOW_MAX, OVERFLOW_MAX / 4);
+        Self {
+            settings: settings.clone(),
+            ..Self::new(Quota::new(all, each), overflow, dropped)
         }
     }
 
@@ -66,6 +60,7 @@ impl Admission {
             reserved: Quota::new(CENTRE_CONNECTIONS_MAX, CENTRE_CONNECTIONS_MAX),
             centre_addresses: Mutex::default(),
             dropped,
+            settings: HttpSettings::default(),
         }
     }
 
@@ -73,15 +68,20 @@ impl Admission {
     /// [`OVERFLOW_MAX`] connections above the limit are already open, so further visitors do not get the page that says
     /// when to retry.
     pub(super) fn admit(&self, address: IpAddr) -> Option<(Seat, Ticket<Network>)> {
-        let network = address.into();
-        if let Some(ticket) = self.regular.try_take(network, 1) {
+        let network = Network::from(address);
+        let take = if self.settings.is_proxy(address) {
+            Quota::try_take_for_many
+        } else {
+            Quota::try_take
+        };
+        if let Some(ticket) = take(&self.regular, network, 1) {
             return Some((Seat::Regular, ticket));
         }
         let reserved = || {
             let is_centre = lock(&self.centre_addresses).contains(&address);
             is_centre.then(|| self.reserved.try_take(network, 1)).flatten()
         };
-        let ticket = self.overflow.try_take(network, 1).or_else(reserved);
+        let ticket = take(&self.overflow, network, 1).or_else(reserved);
         if ticket.is_none() {
             self.dropped.inc();
         }
@@ -101,7 +101,8 @@ impl Admission {
 
     /// Returns whether connections are scarce for `address`, so that its idle ones should be closed.
     pub(super) fn is_crowded(&self, address: IpAddr) -> bool {
-        self.regular.is_tight(address.into())
+        self.regular
+            .is_tight((!self.settings.is_proxy(address)).then(|| address.into()))
     }
 }
 
@@ -123,5 +124,22 @@ mod tests {
         assert_eq!(admission.admit(address(99)).unwrap().0, Seat::Overflow);
         drop(held);
         assert_eq!(admission.connections(), 0);
+    }
+
+    #[test]
+    fn only_a_trusted_proxy_may_have_more_connections_than_one_address() {
+        let settings = HttpSettings {
+            behind_proxy: true,
+            trusted_proxies: vec!["192.0.2.1".to_owned()].try_into().unwrap(),
+            ..HttpSettings::default()
+        };
+        let admission = Admission::for_the_public(&settings, Counter::default());
+        let regular = |last: u8| {
+            let all = Vec::from_iter(std::iter::from_fn(|| {
+                admission.admit(IpAddr::from([192, 0, 2, last]))
+            }));
+            all.iter().filter(|(seat, _)| *seat == Seat::Regular).count()
+        };
+        assert_eq!((regular(1), regular(2)), (4096, 1024));
     }
 }

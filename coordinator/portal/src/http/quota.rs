@@ -41,9 +41,18 @@ impl<K: Eq + Hash + Copy> Quota<K> {
     }
 
     pub(super) fn try_take(&self, key: K, amount: usize) -> Option<Ticket<K>> {
+        self.try_take_within(key, amount, self.each_max)
+    }
+
+    /// Like [`Self::try_take`], for a key that stands for many clients, and so has only the total limit.
+    pub(super) fn try_take_for_many(&self, key: K, amount: usize) -> Option<Ticket<K>> {
+        self.try_take_within(key, amount, self.total_max)
+    }
+
+    fn try_take_within(&self, key: K, amount: usize, each_max: usize) -> Option<Ticket<K>> {
         let mut used = lock(&self.used);
         let own = used.each.get(&key).copied().unwrap_or_default() + amount;
-        if used.total + amount > self.total_max || own > self.each_max {
+        if used.total + amount > self.total_max || own > each_max {
             return None;
         }
         used.total += amount;
@@ -59,10 +68,11 @@ impl<K: Eq + Hash + Copy> Quota<K> {
         lock(&self.used).total
     }
 
-    /// Returns whether more than half of the total limit, or of the limit for `key`, is in use.
-    pub(super) fn is_tight(&self, key: K) -> bool {
+    /// Returns whether more than half of the total limit, or of the limit for `key` if one is given, is in use.
+    pub(super) fn is_tight(&self, key: Option<K>) -> bool {
         let used = lock(&self.used);
-        used.total > self.total_max / 2 || used.each.get(&key).is_some_and(|own| *own > self.each_max / 2)
+        let own = key.and_then(|key| used.each.get(&key));
+        used.total > self.total_max / 2 || own.is_some_and(|own| *own > self.each_max / 2)
     }
 }
 

@@ -13,6 +13,8 @@ const SEGMENTS_MAX: usize = 8;
 
 pub(super) enum Route {
     Health,
+    Live,
+    Ready,
     /// The page that leads a sign-in link to an exam server.
     Go,
     /// Any other path, which may be a static file of the page.
@@ -87,6 +89,10 @@ impl Route {
             Self::Centre(CentreRoute::parse(method, &segments))
         } else if (method, path) == ("GET", "/healthz") {
             Self::Health
+        } else if (method, path) == ("GET", "/live") {
+            Self::Live
+        } else if (method, path) == ("GET", "/ready") {
+            Self::Ready
         } else if (method, path) == ("GET", PORTAL_PATH) {
             Self::Go
         } else {
@@ -98,7 +104,7 @@ impl Route {
     /// routes.
     pub(super) fn parse_forwarded(method: &Method, path: &str) -> Self {
         match Self::parse(method, path) {
-            Self::Centre(_) | Self::Health | Self::Go => Self::Api(None),
+            Self::Centre(_) | Self::Health | Self::Live | Self::Ready | Self::Go => Self::Api(None),
             route @ (Self::Page | Self::Api(_)) => route,
         }
     }
@@ -106,7 +112,7 @@ impl Route {
     /// Returns the route's label in the metrics.
     pub(super) fn name(&self) -> &'static str {
         match self {
-            Self::Health => "health",
+            Self::Health | Self::Live | Self::Ready => "health",
             Self::Go => "go",
             Self::Page => "page",
             Self::Api(None) | Self::Centre(None) => "unknown",

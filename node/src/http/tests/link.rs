@@ -173,7 +173,7 @@ async fn a_slips_sign_in_names_the_marks_also_when_it_is_refused() {
     assert!(refused.body.get("moved_url").is_none());
 
     let probe = send(node.request(Method::GET, "/ready").header("origin", MARKS)).await;
-    assert_eq!(probe.status, StatusCode::NO_CONTENT);
+    assert_eq!(probe.status, StatusCode::OK);
     assert_eq!(probe.headers["access-control-allow-origin"], MARKS);
     node.stop().await;
 }

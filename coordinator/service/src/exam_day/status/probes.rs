@@ -8,6 +8,13 @@ use ops_api::{
 
 use crate::{Caller, Handler, Service, ServiceError};
 
+impl Service {
+    /// Returns whether this coordinator can carry out changes now, which `GET /ready` reports.
+    pub fn can_store(&self) -> bool {
+        self.centre.can_store() && self.centre.read(|state| state.cluster().is_some())
+    }
+}
+
 impl Handler for CheckHealth {
     async fn run(self, _: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         Ok(Document::new(TEXT, "ok\n"))

@@ -1,7 +1,10 @@
 //! Builds an OpenAPI 3.1 document from descriptions of operations. The node and the coordinator each declare their routes once
 //! and describe them with these types; the schemas come from the types that are sent, through [`JsonSchema`].
 
+use std::collections::BTreeMap;
+
 use schemars::{JsonSchema, Schema, SchemaGenerator, generate::SchemaSettings};
+use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 
 /// One HTTP API.
@@ -17,10 +20,35 @@ pub struct Api {
     pub base_path: &'static str,
     /// The kinds of token that [`Operation::security`] may name.
     pub bearer_schemes: Vec<BearerScheme>,
+    /// The groups that [`Operation::tags`] may name, in the order in which a viewer shows them.
+    pub tags: Vec<Tag>,
+    /// Example calls, by [`Operation::id`].
+    pub examples: BTreeMap<String, Example>,
     /// The operations. No two may share an id, or both a method and a path.
     pub operations: Vec<Operation>,
     /// Types that no operation refers to, such as the lines of a stream.
     pub other_schemas: Vec<Type>,
+}
+
+/// A group of operations.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct Tag {
+    /// The group's heading. Generated clients name a class or module after it.
+    pub name: String,
+    /// What the group's operations are for, in Markdown.
+    pub description: String,
+}
+
+/// One successful call of an operation. `tests/page/openapi.test.mjs` checks each value against its schema.
+#[derive(Debug, Clone, Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Example {
+    /// The values of the path's and the query's parameters.
+    pub parameters: Map<String, Value>,
+    /// The request's body. A file is given as a string.
+    pub request: Option<Value>,
+    /// The body of the response with status 200.
+    pub response: Option<Value>,
 }
 
 /// A kind of token that is sent as `Authorization: Bearer …`.
@@ -45,8 +73,10 @@ pub struct Operation {
     pub summary: String,
     /// A longer description in Markdown, omitted if empty.
     pub description: String,
-    /// The name of a [`BearerScheme`]; `None` if the operation needs no token.
-    pub security: Option<&'static str>,
+    /// The names of its [`Tag`]s. Generated clients file the call under the first.
+    pub tags: Vec<String>,
+    /// The names of the [`BearerScheme`]s, any of which is enough. It is empty if the operation needs no token.
+    pub security: Vec<&'static str>,
     /// The parameters. Those that `path` names in braces are path parameters, and all others are query parameters.
     pub parameters: Vec<Parameter>,
     /// Headers that the request may carry.
@@ -158,6 +188,7 @@ impl Api {
                 "description": self.description,
                 "license": { "name": "Apache-2.0", "identifier": "Apache-2.0" },
             },
+            "tags": self.tags,
             "servers": [{ "url": if self.base_path.is_empty() { "/" } else { self.base_path } }],
         });
         for operation in &self.operations {
@@ -172,6 +203,9 @@ impl Api {
                     .map_or("default".into(), |status| status.to_string());
                 described["responses"][status] = response.to_json(&mut sent);
             }
+            if let Some(example) = self.examples.get(operation.id) {
+                example.add_to(&mut described);
+            }
             document["paths"][operation.path][operation.method.to_ascii_lowercase()] = described;
         }
         for other in &self.other_schemas {
@@ -185,32 +219,64 @@ impl Api {
         let mut schemas = sent.take_definitions(true);
         schemas.extend(received.take_definitions(true));
         document["components"]["schemas"] = schemas.into();
-        add_items_to_tuples(&mut document);
+        spell_out_items(&mut document);
         document.sort_all_objects();
         // Rustdoc links do not work in OpenAPI, so keep only their text.
         format!("{document:#}\n").replace("[`", "`").replace("`]", "`")
     }
 }
 
-/// Adds an empty `items` to every tuple schema. JSON Schema describes a tuple by `prefixItems` alone, but many OpenAPI
-/// tools refuse an array without `items`. This allows no extra elements, because `maxItems` limits the tuple.
-fn add_items_to_tuples(value: &mut Value) {
+/// Gives every array an object as `items`, because many OpenAPI tools refuse it otherwise. JSON Schema describes a tuple
+/// by `prefixItems` alone, and any element by `true`. A tuple gains no extra elements, because `maxItems` limits it.
+fn spell_out_items(value: &mut Value) {
     match value {
         Value::Object(object) => {
             if object.contains_key("prefixItems") {
                 object.entry("items").or_insert_with(|| json!({}));
             }
-            object.values_mut().for_each(add_items_to_tuples);
+            if let Some(items @ Value::Bool(true)) = object.get_mut("items") {
+                *items = json!({});
+            }
+            object.values_mut().for_each(spell_out_items);
         }
-        Value::Array(values) => values.iter_mut().for_each(add_items_to_tuples),
+        Value::Array(values) => values.iter_mut().for_each(spell_out_items),
         _ => {}
+    }
+}
+
+impl Example {
+    fn add_to(&self, operation: &mut Value) {
+        let parameters = operation.get_mut("parameters").and_then(Value::as_array_mut);
+        for parameter in parameters.into_iter().flatten() {
+            if let Some(value) = parameter["name"]
+                .as_str()
+                .and_then(|name| self.parameters.get(name))
+            {
+                parameter["example"] = value.clone();
+            }
+        }
+        for (place, body) in [
+            ("/requestBody/content", &self.request),
+            ("/responses/200/content", &self.response),
+        ] {
+            if let (Some(body), Some(Value::Object(content))) = (body, operation.pointer_mut(place)) {
+                for media_type in content.values_mut() {
+                    media_type["example"] = body.clone();
+                }
+            }
+        }
     }
 }
 
 impl Operation {
     fn without_responses(&self, schemas: &mut SchemaGenerator) -> Value {
-        let security = Vec::from_iter(self.security.map(|scheme| json!({ scheme: [] })));
-        let mut operation = json!({ "operationId": self.id, "summary": self.summary, "security": security });
+        let security = Vec::from_iter(self.security.iter().map(|&scheme| json!({ scheme: [] })));
+        let mut operation = json!({
+            "operationId": self.id,
+            "tags": self.tags,
+            "summary": self.summary,
+            "security": security,
+        });
         if !self.description.is_empty() {
             operation["description"] = self.description.as_str().into();
         }
@@ -261,7 +327,14 @@ impl Body {
             Self::Json(of) => json!({ "application/json": { "schema": (of.reference)(schemas) } }),
             Self::Problem(of) => json!({ "application/problem+json": { "schema": (of.reference)(schemas) } }),
             Self::Media(types) => {
-                let types = types.iter().map(|name| ((*name).to_owned(), json!({})));
+                // Client generators leave out an operation whose body has no schema.
+                let types = types.iter().map(|&name| {
+                    let mut schema = json!({ "type": "string" });
+                    if !name.starts_with("text/") {
+                        schema["format"] = "binary".into();
+                    }
+                    (name.to_owned(), json!({ "schema": schema }))
+                });
                 types.collect::<Map<_, _>>().into()
             }
         }
@@ -285,7 +358,7 @@ mod tests {
             id: "find",
             method: "GET",
             path: "/sittings/{id}",
-            security: Some("token"),
+            security: vec!["token"],
             parameters: vec![parameter("id", true), parameter("after", false)],
             responses: vec![Response::new(
                 200,
@@ -294,20 +367,24 @@ mod tests {
             )],
             ..Operation::default()
         };
+        let example = json!({ "parameters": { "id": 7 }, "response": { "sitting": 7, "candidate": 1 } });
         let api = Api {
             operations: vec![operation],
+            examples: serde_json::from_value(json!({ "find": example })).unwrap(),
             ..Api::default()
         };
         let document: Value = serde_json::from_str(&api.document()).unwrap();
         let found = &document["paths"]["/sittings/{id}"]["get"];
         let parameters = found["parameters"].as_array().unwrap().iter();
         let parameters: Value = parameters
-            .map(|one| json!([one["name"], one["in"], one["required"]]))
+            .map(|one| json!([one["name"], one["in"], one["required"], one["example"]]))
             .collect();
-        let expected = json!([["id", "path", true], ["after", "query", false]]);
+        let expected = json!([["id", "path", true, 7], ["after", "query", false, null]]);
         assert_eq!(parameters, expected);
         assert_eq!(found["security"], json!([{ "token": [] }]));
-        let reference = found["responses"]["200"]["content"]["application/json"]["schema"]["$ref"].as_str();
+        let content = &found["responses"]["200"]["content"]["application/json"];
+        assert_eq!(content["example"], example["response"]);
+        let reference = content["schema"]["$ref"].as_str();
         let schema = document
             .pointer(reference.unwrap().trim_start_matches('#'))
             .unwrap();

@@ -1,6 +1,9 @@
 //! Writes `docs/reference/ops.openapi.json` and the table of operations in `docs/reference/permissions.md` from the declarations. The
 //! tests fail when a file is out of date, and rewrite it when `PARIKSHA_UPDATE_DOCS=1` is set.
 
+mod examples;
+mod tags;
+
 use std::{any::TypeId, collections::BTreeSet, path::Path};
 
 use daemon::generated_docs;
@@ -11,7 +14,7 @@ use serde_json::Value;
 
 use crate::{
     AttemptRow, Method, Operation, Parameter, Permission, PersonalData, ProblemBody, Spec, Upload, Visit,
-    access::{examiners, named::Named},
+    access::{examiners, named::Named, tokens},
     download, operations,
 };
 
@@ -19,6 +22,8 @@ const REFERENCE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/referen
 
 /// The documentation and schemas of a declared operation, which its [`Spec`] does not contain.
 pub(crate) struct Docs {
+    /// The path of the module that declares it.
+    pub(crate) module: &'static str,
     /// The doc comment, as one line.
     pub(crate) text: &'static str,
     pub(crate) parameters: Vec<openapi::Parameter>,
@@ -57,6 +62,8 @@ pub(crate) fn parameter<T: Parameter + JsonSchema>(
         name,
         description: match (description.trim(), name) {
             ("", "paper") => "The paper's version, such as `1v1`.",
+            ("", "programme") => "The programme's short name.",
+            ("", "round") => "The round's number, such as `2` or `2.1`.",
             ("", "log") => "The log's id, `<node>-<incarnation>`.",
             ("", "key_version") => {
                 "Use the scores by this version of the answer key. Without it, those finished last."
@@ -75,7 +82,14 @@ struct Declarations(Vec<(Spec, Docs)>);
 
 impl<O: Documented> Visit<O> for Declarations {
     fn visit(&mut self) {
-        self.0.push((O::SPEC, O::docs()));
+        let mut docs = O::docs();
+        if O::SPEC.is_whole_list() {
+            docs.parameters.extend([
+                parameter::<Option<u32>>("skip", "The number of rows to skip."),
+                parameter::<Option<u32>>("limit", "The most rows to return. The default is all."),
+            ]);
+        }
+        self.0.push((O::SPEC, docs));
     }
 }
 
@@ -93,7 +107,7 @@ impl Docs {
     }
 }
 
-fn describe((spec, docs): (Spec, Docs)) -> openapi::Operation {
+fn describe(spec: Spec, docs: &Docs, has_example: bool) -> openapi::Operation {
     let (summary, description) = docs.summary_and_description();
     let error = Response {
         description: "An error. `docs/reference/ops-api.md` lists their types.".into(),
@@ -110,17 +124,25 @@ fn describe((spec, docs): (Spec, Docs)) -> openapi::Operation {
     } else {
         ""
     };
+    let owners = match [false, true].map(|is_read_only| tokens::token_may_call(spec, is_read_only)) {
+        [false, _] => "",
+        [true, false] => " An owner's token may call it, unless it is read-only.",
+        [true, true] => " An owner's token may call it, also a read-only one.",
+    };
+    let first_tag = has_example.then(|| tags::INTEGRATION.to_owned());
     let status = if docs.response.is_some() { 200 } else { 204 };
     openapi::Operation {
         id: spec.name,
         method: spec.method.as_str(),
         path: spec.path,
         summary: summary.into(),
-        description: format!("{description}{examiners}{dry_run}").trim().into(),
+        description: format!("{description}{examiners}{owners}{dry_run}").trim().into(),
+        tags: first_tag.into_iter().chain([tags::name(docs.module)]).collect(),
         security: match spec.permission {
-            Permission::Anyone => None,
-            Permission::Host => Some("host"),
-            _ => Some("operator"),
+            Permission::Anyone => Vec::new(),
+            Permission::Host => vec!["host"],
+            _ if owners.is_empty() => vec!["operator"],
+            _ => vec!["operator", "owner"],
         },
         parameters: docs.parameters.clone(),
         headers: Vec::new(),
@@ -130,11 +152,16 @@ fn describe((spec, docs): (Spec, Docs)) -> openapi::Operation {
 }
 
 fn document() -> String {
+    let (all, examples) = (declarations(), examples::all());
+    let operations = all
+        .iter()
+        .map(|(spec, docs)| describe(*spec, docs, examples.contains_key(spec.name)));
     let api = Api {
         title: "Pariksha: the operators' API",
         version: "1",
-        description: "Every coordinator serves it. Times are milliseconds since 1970 (UTC), marks are decimal text, and a paper's \
-                      version is written `1v1`. `docs/reference/ops-api.md` has the limits, errors and headers.",
+        description: "Every coordinator serves it. To connect your own system, start with the tag `integration`. Times are \
+                      milliseconds since 1970 (UTC), marks are decimal text, and a paper's version is written `1v1`. \
+                      `docs/reference/ops-api.md` has the rules for lists and parameters, and the limits, errors and headers.",
         base_path: "",
         bearer_schemes: vec![
             BearerScheme {
@@ -142,11 +169,17 @@ fn document() -> String {
                 description: "A session, a named token, or the operators' token from `ops.json`. `docs/reference/permissions.md` has the roles.",
             },
             BearerScheme {
+                name: "owner",
+                description: "A token that acts for an examiner or a programme. It may call only the operations that name this scheme.",
+            },
+            BearerScheme {
                 name: "host",
                 description: "Derived from the private key of the coordinator that is asked.",
             },
         ],
-        operations: declarations().into_iter().map(describe).collect(),
+        tags: tags::all(all.iter().map(|(_, docs)| docs.module).collect()),
+        operations: operations.collect(),
+        examples,
         other_schemas: vec![Type::of::<AttemptRow>()],
     };
     api.document()
@@ -197,6 +230,30 @@ fn every_parameter_that_a_path_names_is_a_required_field_of_its_request() {
             .iter()
             .filter(|one| one.is_required && spec.has_path_parameter(one.name));
         assert_eq!(fields.count(), spec.path.matches('{').count(), "{}", spec.name);
+    }
+}
+
+#[test]
+fn every_list_takes_limit_and_either_skip_or_a_cursor() {
+    // These grow while they are read, so that `skip` would repeat or miss rows.
+    const CURSORS: [(&str, &str); 2] = [("ListAudit", "before"), ("ListMarkChanges", "cursor")];
+    // These are reports with several parts, and are always whole.
+    const REPORTS: [&str; 3] = ["ListArrivals", "ListDisagreements", "ListReportChoices"];
+    for (spec, docs) in declarations() {
+        let names = spec.query_parameters();
+        let documented = docs.parameters.iter().map(|one| one.name);
+        let documented = Vec::from_iter(documented.filter(|name| !spec.has_path_parameter(name)));
+        assert_eq!(documented, names, "{}", spec.name);
+        let cursor = CURSORS.iter().find(|(name, _)| *name == spec.name);
+        let position = cursor.map_or("skip", |(_, cursor)| cursor);
+        let is_list = spec.method == Method::Get
+            && (spec.returns_array || spec.name.starts_with("List"))
+            && !REPORTS.contains(&spec.name);
+        if is_list || names.contains(&"skip") || names.contains(&"limit") {
+            let counts =
+                ["limit", position].map(|wanted| names.iter().filter(|name| **name == wanted).count());
+            assert_eq!(counts, [1, 1], "{} must take `limit` and `{position}`", spec.name);
+        }
     }
 }
 

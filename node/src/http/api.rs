@@ -4,7 +4,7 @@
 
 use protocol::{
     ids::{PaperId, PaperVersion, SittingId},
-    openapi::{Api, BearerScheme, Header, Type},
+    openapi::{Api, BearerScheme, Header, Tag, Type},
     time::Instant,
 };
 
@@ -29,13 +29,43 @@ const WITHDRAWN: &str =
 const BOARD_DAY: &str = "`board-day`: no examiner's test is served on a day of the board's exams.";
 const NOT_STARTED: &str = "`not-started`: start the attempt at this node to go on.";
 
+/// Routes that share a tag of the OpenAPI document.
+struct Group {
+    tag: &'static str,
+    description: &'static str,
+    routes: fn() -> Vec<Route>,
+}
+
+const GROUPS: [Group; 4] = [
+    Group {
+        tag: "without-token",
+        description: "Signing in, and what anybody may ask. An exam takes `sign_in`, `start`, `save_responses` and `submit`.",
+        routes: || without_token().into(),
+    },
+    Group {
+        tag: "before-the-exam",
+        description: "With the sign-in's token: waiting for a sitting, fetching its sealed paper, and starting.",
+        routes: || before_the_exam().into(),
+    },
+    Group {
+        tag: "during-the-exam",
+        description: "With the attempt's token: saving answers, and handing in.",
+        routes: || during_the_exam().into(),
+    },
+    Group {
+        tag: "after-the-exam",
+        description: "What a candidate can read at this node after handing in.",
+        routes: || vec![after_the_exam()],
+    },
+];
+
 /// Every route under [`BASE_PATH`].
 pub fn routes() -> impl Iterator<Item = Route> {
-    without_token()
-        .into_iter()
-        .chain(before_the_exam())
-        .chain(during_the_exam())
-        .chain([after_the_exam()])
+    GROUPS.into_iter().flat_map(|group| {
+        (group.routes)()
+            .into_iter()
+            .map(move |route| route.tag(group.tag))
+    })
 }
 
 fn without_token() -> [Route; 3] {
@@ -177,8 +207,14 @@ pub fn document() -> String {
         description: "Served by every district node. Times are milliseconds since 1970-01-01T00:00:00Z by district time. Errors are \
                       application/problem+json and say what to do. Filters may keep answers that say no-store: a request to any \
                       address may carry the query `ask`, 1 to 32 random characters of a-z and 0-9, and its answer then has the \
-                      header `Asked` with the same.",
+                      header `Asked` with the same. Other query parameters are ignored, so that a filter which adds one stops no exam.",
         base_path: BASE_PATH,
+        tags: Vec::from(GROUPS.map(|group| Tag {
+            name: group.tag.into(),
+            description: group.description.into(),
+        })),
+        examples: serde_json::from_str(include_str!("examples.json"))
+            .expect("the test of the OpenAPI document parses the same file"),
         other_schemas: Vec::new(),
         bearer_schemes: vec![
             BearerScheme {

@@ -107,7 +107,7 @@ impl Route {
             id,
             method,
             path,
-            security,
+            security: Vec::from_iter(security),
             ..Operation::default()
         };
         let route = Self {
@@ -132,6 +132,11 @@ impl Route {
     /// Sets the one-line summary: what the route does, for whom and when.
     pub(super) fn summary(mut self, summary: &str) -> Self {
         summary.clone_into(&mut self.operation.summary);
+        self
+    }
+
+    pub(super) fn tag(mut self, tag: &str) -> Self {
+        self.operation.tags.push(tag.to_owned());
         self
     }
 

@@ -1,5 +1,6 @@
-//! Tests and their examiners. A test is an exam with an owner, who runs it alone. An examiner is an account without a
-//! role, which may call only [`OPERATIONS`], and only about its own tests.
+//! Tests and their examiners. A test is an exam with an owner, who runs it alone.
+//!
+//! An examiner is an account without a role, which may call only [`OPERATIONS`], and only about its own tests.
 
 use protocol::ids::SittingId;
 use serde::{Deserialize, Serialize};

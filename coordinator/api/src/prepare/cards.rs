@@ -1,5 +1,7 @@
 //! Admit cards. The centre decides who gets a card and what it shows, but stores no access codes: the caller supplies
-//! them, and the centre verifies them. `export::cards` carries out these steps for the console and for `parikshactl`.
+//! them, and the centre verifies them.
+//!
+//! `export::cards` carries out these steps for the console and for `parikshactl`.
 
 use std::{collections::BTreeMap, fmt};
 

@@ -1,5 +1,7 @@
 //! Who is registered for an exam. A list is sent in chunks: check all of them, reserve numbers for new people, generate
-//! their access codes, and then import. `lists::application_file` does that for a file.
+//! their access codes, and then import.
+//!
+//! `lists::application_file` does that for a file.
 
 use exams::{Details, Meaning, Patch, Stay};
 use protocol::{

@@ -194,7 +194,10 @@ impl Board {
             .unwrap();
         let (status, bytes) = (response.status(), response.bytes().await.unwrap());
         if !status.is_success() {
-            return Err(format!("{status}: {}", String::from_utf8_lossy(&bytes)));
+            let problem = String::from_utf8_lossy(&bytes);
+            // Such a request reaches no rule, so a test that expects a refusal would prove nothing.
+            assert!(!problem.contains("the query parameter"), "{path}: {problem}");
+            return Err(format!("{status}: {problem}"));
         }
         Ok(bytes.into())
     }

@@ -84,6 +84,10 @@ async fn incidents_become_cases_and_routine_or_crossed_out_ones_do_not() {
         json!(["illness", [100], null])
     );
     assert_eq!(listed(&board, "asha", "candidate=4").await, json!([mumbai[1]]));
+    assert_eq!(
+        listed(&board, "clerk", "skip=1&limit=1").await,
+        json!([mumbai[1]])
+    );
     refused(
         board.get("clerk", "cases/1-2-040404040404").await,
         "not of your districts",

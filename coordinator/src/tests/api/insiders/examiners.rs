@@ -8,6 +8,7 @@ mod create;
 mod doubts;
 mod ending;
 mod halls;
+mod lists;
 mod mark_list;
 pub(super) mod marks;
 mod own_banks;

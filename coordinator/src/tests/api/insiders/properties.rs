@@ -122,10 +122,8 @@ fn requests_with(who: &str, bodies: impl Fn(Spec) -> Option<Vec<String>>) -> Vec
             .split('/')
             .map(|part| if part.starts_with('{') { "1" } else { part })
             .collect();
-        let path = format!(
-            "{}?marker={who}&sittings=1&from=1&to=1&reason=x&q=Teacher",
-            path.join("/")
-        );
+        let query = known(spec, &format!("marker={who}&sittings=1&from=1&to=1&reason=x"));
+        let path = format!("{}?{query}", path.join("/"));
         all.extend(
             bodies(spec)
                 .into_iter()
@@ -134,6 +132,16 @@ fn requests_with(who: &str, bodies: impl Fn(Spec) -> Option<Vec<String>>) -> Vec
         );
     }
     all
+}
+
+/// Returns the part of `query` that the operation takes.
+fn known(spec: Spec, query: &str) -> String {
+    let names = spec.query_parameters();
+    let is_known = |pair: &&str| {
+        pair.split_once('=')
+            .is_some_and(|(name, _)| names.contains(&name))
+    };
+    Vec::from_iter(query.split('&').filter(is_known)).join("&")
 }
 
 async fn ask(board: &Board, who: &str, (spec, path, body): &(Spec, String, String)) -> Reply {

@@ -321,6 +321,9 @@ async fn many_objections_are_counted_paged_and_answered_at_once() {
         column(&page["rows"], "candidate"),
         (people - 149..people - 49).collect::<Value>()
     );
+    let path = format!("{FIRST}?skip={}&limit=2", 3 * people - 150);
+    let short = board.get("asha", &path).await.unwrap();
+    assert_eq!(short["rows"], json!([page["rows"][0], page["rows"][1]]));
     board.stop().await;
 }
 

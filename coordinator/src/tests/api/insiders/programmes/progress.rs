@@ -317,7 +317,17 @@ async fn a_large_round_is_one_row_in_lists_and_opens_by_district() {
             .to_string()
             .contains("Reading")
     );
+    let in_pune = board.get(MEERA, "tests?district=pune").await.unwrap();
+    assert_eq!(in_pune["rounds"][0]["tests"], 3 * (trainers / 2));
     let slips = format!("{ROUND}/slips");
+    let page = board
+        .get(MEERA, &format!("{slips}?skip=1&limit=2"))
+        .await
+        .unwrap();
+    assert_eq!(
+        (page["groups"].as_array().unwrap().len(), &page["next"]),
+        (2, &json!(3))
+    );
     for (name, path) in [
         ("large-home", "programmes/fln"),
         ("large", ROUND),

@@ -183,6 +183,16 @@ async fn a_round_gives_each_batch_its_slot_and_the_next_needs_only_its_day() {
         ["a", "d", "c"].map(|id| board.opened(board.read(|state| paper(state, id))).items)
     });
     assert_eq!(before, after);
+    for (query, round, next) in [("limit=1", "2", json!(1)), ("skip=1&limit=1", "1", json!(null))] {
+        let page = board
+            .get(MEERA, &format!("programmes/fln/rounds?{query}"))
+            .await
+            .unwrap();
+        assert_eq!(
+            (&page["rounds"][0]["round"], &page["next"]),
+            (&json!(round), &next)
+        );
+    }
     assert!(
         before[0] == before[1] && before[0] != before[2],
         "each slot has one draw"

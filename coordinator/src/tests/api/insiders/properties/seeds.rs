@@ -16,7 +16,7 @@ use super::{
         banks::{numbers, request},
         board::{ACCOUNTS, Board},
     },
-    ask, bodies, comparable, requests_with,
+    ask, bodies, comparable, known, requests_with,
 };
 
 /// Its questions differ in whatever might show: kind, options, key, length and a tag of their own.
@@ -119,7 +119,13 @@ async fn differing(twins: &[Board; 2], callers: &[&str]) -> BTreeMap<String, [St
     for who in callers {
         for (spec, path, body) in requests_with(who, probes) {
             let mut paths: Vec<_> = ["1v1", "2v1", "4v1"]
-                .map(|paper| path.replace("1v1", paper) + "&sources=1v1&title=x")
+                .map(|paper| {
+                    format!(
+                        "{}&{}",
+                        path.replace("1v1", paper),
+                        known(spec, "sources=1v1&title=x")
+                    )
+                })
                 .into();
             paths.extend(
                 (2..=10)

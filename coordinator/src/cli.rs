@@ -26,7 +26,7 @@ use std::{ffi::OsString, path::PathBuf, process::ExitCode};
 use anyhow::Result;
 use clap::{CommandFactory, Parser, Subcommand};
 use export::preview::PageFiles;
-use upkeep::Package;
+use upkeep::{Package, Repeatable};
 
 use crate::config::{self, CoordinatorSettings, Overrides};
 
@@ -50,11 +50,11 @@ struct Arguments {
 #[derive(Debug, Subcommand)]
 enum Command {
     /// Sets up a new main server, or adds this machine to one, and starts the service
-    Setup(setup::Setup),
+    Setup(Repeatable<setup::Setup>),
     /// Checks this machine and its links to the others, and says how to fix each fault
     Doctor(doctor::Doctor),
     /// Keeps an encrypted backup current in a folder, or writes one into a file, and checks it by restoring it
-    Backup(backup::Backup),
+    Backup(Repeatable<backup::Backup>),
     /// Restores the main server from a backup on a new machine, or only checks the backup
     Restore(restore::Restore),
     /// Switches the service to the version that was installed last, or back
@@ -68,9 +68,9 @@ enum Command {
     #[command(hide = true)]
     CheckBackup,
     /// Without the package's service: makes a new main server, with its keys and ops.json
-    Init(init::Init),
+    Init(Repeatable<init::Init>),
     /// Without the package's service: adds this machine to a main server
-    Join(join::Join),
+    Join(Repeatable<join::Join>),
     /// Runs this machine's part of the main server
     Run(Run),
     /// Tells a stopped machine the others' new addresses, after several moved at once
@@ -100,7 +100,7 @@ enum ConfigCommand {
     /// Prints every setting, its value and where that came from
     Show(Run),
     /// Changes one setting in the configuration file
-    Set(configuration::Set),
+    Set(Repeatable<configuration::Set>),
 }
 
 /// Which coordinator, and what is set over its configuration file.
@@ -186,18 +186,18 @@ pub(crate) fn exit_code(arguments: impl IntoIterator<Item = OsString>, page: Pag
 
 fn dispatch(command: Command, page: PageFiles) -> Result<()> {
     match command {
-        Command::Init(init) => init::run(&init),
-        Command::Join(join) => runtime()?.block_on(join::run(&join)),
+        Command::Init(init) => init.run(init::run),
+        Command::Join(join) => join.run(|join| runtime()?.block_on(join::run(join))),
         Command::Run(run) => runtime()?.block_on(run::run(&run, page)),
         Command::Moved(moved) => moved::run(&moved),
         Command::Renew(run) => renew::run(&run),
         Command::ResetOfficer(flags) => reset_officer::run(&flags),
         Command::Recover(recover) => recover::run(&recover),
         Command::Config(ConfigCommand::Show(run)) => configuration::show(&run),
-        Command::Config(ConfigCommand::Set(set)) => configuration::set(&set),
-        Command::Setup(flags) => setup::run(&flags),
+        Command::Config(ConfigCommand::Set(set)) => set.run(configuration::set),
+        Command::Setup(flags) => flags.run(setup::run),
         Command::Doctor(flags) => doctor::run(&flags),
-        Command::Backup(flags) => backup::backup(&flags),
+        Command::Backup(flags) => flags.run(backup::backup),
         Command::Restore(flags) => restore::restore(&flags),
         Command::Upgrade(flags) => upgrade::run(&flags),
         Command::SupportBundle(flags) => doctor::bundle(&flags),
@@ -239,4 +239,5 @@ pub(crate) fn init_for_test(
         cluster_key: cluster_key.to_owned(),
         one_pc: false,
     })
+    .map(drop)
 }

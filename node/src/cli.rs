@@ -28,7 +28,7 @@ use std::{ffi::OsString, path::PathBuf, process::ExitCode};
 
 use clap::{CommandFactory, Parser, Subcommand};
 use clap_complete::Shell;
-use upkeep::Package;
+use upkeep::{Package, Repeatable};
 
 use crate::app::config::DataDirectory;
 
@@ -59,7 +59,7 @@ struct Arguments {
 #[derive(Debug, Subcommand)]
 enum Command {
     /// Make this machine an exam server with the board's invitation, and start the service.
-    Setup(setup::Setup),
+    Setup(Repeatable<setup::Setup>),
     /// Check this machine, the other exam server and the line, and say how to fix each fault.
     Doctor(operator_port::NodeArgs),
     /// Let simulated candidates sit a practice exam here, cut the line, stop this exam server, and print what passed.
@@ -71,7 +71,7 @@ enum Command {
     /// Run the exam server until SIGTERM or Ctrl-C.
     Run(PathArgs),
     /// Without the package's service: join an installation, with the invitation from `parikshactl node invite`.
-    Join(join::Join),
+    Join(Repeatable<join::Join>),
     /// Give this exam server a new address, after its office moved or its network was renumbered.
     Move(moved::Move),
     /// Accept a main server again that a restore has replaced, if that restore was a mistake.
@@ -126,7 +126,7 @@ enum ConfigCommand {
     /// Show every setting, its value and where that came from.
     Show(PathArgs),
     /// Change one setting in the configuration file.
-    Set(config::Set),
+    Set(Repeatable<config::Set>),
 }
 
 /// Where the node's data and configuration lie.
@@ -209,14 +209,14 @@ pub fn main_from(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
 
 fn dispatch(command: Command) -> Result<(), Failure> {
     match command {
-        Command::Setup(flags) => setup::run(&flags),
+        Command::Setup(flags) => flags.run(setup::run),
         Command::Doctor(here) => doctor::run(&here),
         Command::Drill(flags) => drill::run(&flags),
         Command::Upgrade(flags) => upgrade::run(&flags),
         Command::SupportBundle(flags) => doctor::bundle(&flags),
-        Command::Config(ConfigCommand::Set(flags)) => config::set(&flags),
+        Command::Config(ConfigCommand::Set(flags)) => flags.run(config::set),
         Command::Run(place) => run::run(&place),
-        Command::Join(join) => join::run(&join),
+        Command::Join(join) => join.run(join::run),
         Command::Config(ConfigCommand::Show(place)) => config::show(&place),
         Command::Move(flags) => moved::run(&flags),
         Command::ForgetRestores(place) => forget_restores::run(&place),

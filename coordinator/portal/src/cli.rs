@@ -38,7 +38,7 @@ struct Arguments {
 #[derive(Subcommand)]
 enum Command {
     /// Make this machine a portal, with the invitation from `parikshactl portal invite`, and start the service.
-    Setup(setup::Setup),
+    Setup(upkeep::Repeatable<setup::Setup>),
     /// Run the portal until SIGTERM or Ctrl-C.
     Run,
     /// Check this machine, its certificate and its files, and say how to fix each fault.
@@ -100,7 +100,7 @@ pub fn main_from(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
 
 fn dispatch(place: &PortalDirectory, command: Command) -> Result<()> {
     match command {
-        Command::Setup(flags) => setup::run(place, &flags),
+        Command::Setup(flags) => flags.run(|flags| setup::run(place, flags)),
         Command::Run => run::run(place),
         Command::Doctor { json } => {
             let findings = doctor::examine(place)?;

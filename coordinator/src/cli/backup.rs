@@ -14,7 +14,7 @@ use daemon::{Clock, SystemClock, stdout};
 use ops_api::exam_day::monitoring::GetBackup;
 use protocol::time::Instant;
 use store::whole_file;
-use upkeep::block_on;
+use upkeep::{Outcome, block_on};
 
 use super::{
     Run, follow, local_client,
@@ -42,10 +42,10 @@ pub(super) struct Backup {
     stop: bool,
 }
 
-pub(super) fn backup(flags: &Backup) -> Result<()> {
+pub(super) fn backup(flags: &Backup) -> Result<Outcome> {
     match &flags.out {
         Some(folder) if flags.follow => follow::start(&flags.run, folder),
-        Some(out) => write_file(&flags.run, out),
+        Some(out) => write_file(&flags.run, out).map(|()| Outcome::Changed),
         None => follow::stop(&flags.run),
     }
 }

@@ -2,7 +2,7 @@
 
 use anyhow::Result;
 use daemon::stdout;
-use upkeep::Package;
+use upkeep::{Outcome, Package};
 
 use super::Run;
 use crate::config::{self, CONFIG_FILE, CoordinatorSettings, Overrides};
@@ -26,14 +26,15 @@ pub(super) fn show(run: &Run) -> Result<()> {
     Ok(())
 }
 
-pub(super) fn set(Set { run, key, value }: &Set) -> Result<()> {
+pub(super) fn set(Set { run, key, value }: &Set) -> Result<Outcome> {
     Package::COORDINATOR.may_be_read(&run.data)?;
     let file = run.config.clone().unwrap_or_else(|| run.data.join(CONFIG_FILE));
-    upkeep::setting::set(&file, key, value, |trial| {
+    let outcome = upkeep::setting::set(&file, key, value, |trial| {
         config::layers(&run.data, Some(trial), &Overrides::default())?.load::<CoordinatorSettings>()?;
         Ok(())
     })?;
-    Ok(stdout::line(
-        "It holds from the next start: sudo systemctl restart pariksha-coordinator",
-    )?)
+    if outcome.is_changed() {
+        stdout::line("It holds from the next start: sudo systemctl restart pariksha-coordinator")?;
+    }
+    Ok(outcome)
 }

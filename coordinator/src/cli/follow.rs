@@ -15,22 +15,25 @@ use cluster::{
 };
 use daemon::stdout;
 use ops_api::machines::backups::{BackupFolder, SetBackupFolder};
-use upkeep::{Package, block_on, drives, within};
+use upkeep::{Outcome, Package, block_on, drives, within};
 
 use super::{Run, local_client};
 
 /// How long the command waits for the first full backup. The service continues the backup after that.
 const WAIT: Duration = Duration::from_secs(45);
 
-pub(super) fn start(run: &Run, given: &Path) -> Result<()> {
+pub(super) fn start(run: &Run, given: &Path) -> Result<Outcome> {
     let key = ClusterKey::read(&run.settings()?.cluster_key_file)?;
-    local_client::status(run)?;
+    let before = local_client::status(run)?.backup;
     let folder =
         prepare(run, given, &key).with_context(|| format!("{} cannot take the backup", given.display()))?;
     let folder = folder
         .to_str()
         .context("the folder's path is not UTF-8; rename it")?;
-    set(run, Some(folder.into()))?;
+    let is_followed = before.is_some_and(|backup| backup.folder == folder && backup.problem.is_none());
+    if !is_followed {
+        set(run, Some(folder.into()))?;
+    }
     let status = || local_client::status(run).ok().and_then(|status| status.backup);
     let is_settled = within(WAIT, || {
         status().is_some_and(|backup| match backup.problem {
@@ -50,13 +53,15 @@ pub(super) fn start(run: &Run, given: &Path) -> Result<()> {
              backup, the main server repairs both from it. If not, name a drive that has one"
         ),
     };
-    Ok(stdout::line(format_args!(
+    stdout::line(format_args!(
         "The backup in {folder} {state}.\nLeave the drive connected, and keep the main server's key elsewhere."
-    ))?)
+    ))?;
+    Ok(Outcome::changed_if(!is_followed))
 }
 
-pub(super) fn stop(run: &Run) -> Result<()> {
+pub(super) fn stop(run: &Run) -> Result<Outcome> {
     let before = local_client::status(run)?.backup;
+    let outcome = Outcome::changed_if(before.is_some());
     set(run, None)?;
     if let Some((package, backup)) = running_package(&std::path::absolute(&run.data)?).zip(before)
         && drives::release_from_service(package, Path::new(&backup.folder))?
@@ -64,9 +69,8 @@ pub(super) fn stop(run: &Run) -> Result<()> {
         stdout::line("The drive is unmounted. When you connect it again, it is an ordinary drive.")?;
     }
 
-    Ok(stdout::line(
-        "From now on, this machine keeps its backup only on its own disk. Nothing was deleted.",
-    )?)
+    stdout::line("From now on, this machine keeps its backup only on its own disk. Nothing was deleted.")?;
+    Ok(outcome)
 }
 
 /// Validates the backup folder `given`, and returns the path at which the coordinator sees it. If the coordinator runs

@@ -1,7 +1,7 @@
 //! `pariksha-coordinator init` creates a new cluster. All secrets are generated here from the system's randomness. An
-//! existing data directory is never touched.
+//! existing data directory is only compared with the arguments, and never touched.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use anyhow::Result;
 use cluster::keys::{
@@ -20,8 +20,9 @@ use protocol::{
     zone::{UnknownZone, Zone},
 };
 use state::Command;
+use upkeep::{Differences, Outcome};
 
-use super::place::MachineArguments;
+use super::place::{self, HOW_TO_DIFFER, MachineArguments};
 use crate::data_dir::founding_file;
 
 /// The Raft id of a cluster's founder.
@@ -49,8 +50,23 @@ pub(super) fn zone(name: &str) -> Result<Zone, UnknownZone> {
     Zone::named(name, Instant(SystemClock.wall_ms()))
 }
 
-pub(super) fn run(init: &Init) -> Result<()> {
-    let (place, key_path) = (&init.place, found(init)?);
+pub(super) fn run(init: &Init) -> Result<Outcome> {
+    let (place, context) = (&init.place, init.place.data.join(CONTEXT_FILE));
+    if let Some(identity) = place::identity(&place.data)? {
+        let mut differences = place.differences(&init.cluster_key)?;
+        compare_founding(
+            &place.data,
+            &identity,
+            (Some(&init.cluster), init.zone.as_ref()),
+            &mut differences,
+        )?;
+        let outcome = differences.refuse(&place.data, HOW_TO_DIFFER)?;
+        if context.exists() {
+            stdout::line(context.display())?;
+        }
+        return Ok(outcome);
+    }
+    let key_path = found(init)?;
     daemon::telemetry::say(format_args!(
         "The main server {} is made. {}",
         init.cluster,
@@ -60,7 +76,32 @@ pub(super) fn run(init: &Init) -> Result<()> {
         "Keep {} apart from backups of the data.",
         key_path.display()
     ));
-    Ok(stdout::line(place.data.join(CONTEXT_FILE).display())?)
+    stdout::line(context.display())?;
+    Ok(Outcome::Changed)
+}
+
+/// Compares the name and the time zone that are asked for, if any, with those that the cluster in `data` began with.
+pub(super) fn compare_founding(
+    data: &Path,
+    identity: &Identity,
+    (cluster, zone): (Option<&str>, Option<&Zone>),
+    differences: &mut Differences,
+) -> Result<()> {
+    if let Some(cluster) = cluster {
+        differences.compare(
+            "--cluster",
+            identity.authorities().cluster_name().unwrap_or_default(),
+            cluster,
+        );
+    }
+    let first = founding_file::read_zone(data)?.unwrap_or_default();
+    if let Some(zone) = zone.filter(|zone| zone.name() != first.name()) {
+        differences.add(format_args!(
+            "it was not made with --zone {}. Leave that out, and use `parikshactl zone set`",
+            zone.name()
+        ));
+    }
+    Ok(())
 }
 
 /// Writes the data directory of a new cluster, and returns the path of the cluster key.

@@ -1,6 +1,6 @@
 //! `pariksha-coordinator join` exchanges a one-time token for this machine's identity. Nothing is written until the
 //! centre has accepted the token. A failed join can be retried with the same command, or with a new token if the old
-//! one was consumed.
+//! one was consumed. A machine that has joined is only compared with the arguments.
 
 use std::{path::PathBuf, slice};
 
@@ -9,10 +9,11 @@ use cluster::keys::cluster_key::ClusterKey;
 use link::{Fingerprint, Identity, Joining, Limits, PeerName, PrivateKey, join_connect};
 use protocol::wire::{
     invitation::Invitation,
-    join::{JoinAnswer, JoinRequest, Joined, Newcomer},
+    join::{JoinAnswer, JoinRequest, JoinToken, Joined, Newcomer},
 };
+use upkeep::Outcome;
 
-use super::place::MachineArguments;
+use super::place::{self, HOW_TO_DIFFER, MachineArguments};
 use crate::data_dir::members_file::MembersFile;
 
 #[derive(Debug, clap::Args)]
@@ -22,25 +23,44 @@ pub(super) struct Join {
     /// The link address of one of the main server's machines
     #[arg(long = "main-server", value_name = "HOST:PORT")]
     pub(super) from: String,
-    /// The invitation from `parikshactl coordinator invite`
+    /// The invitation from `parikshactl coordinator invite`. A machine that has joined needs none
     #[arg(long, env = "PARIKSHA_JOIN_TOKEN", hide_env_values = true)]
-    pub(super) token: String,
+    pub(super) token: Option<String>,
     /// The file with the main server's key, copied from where it is kept
     #[arg(long, value_name = "FILE")]
     pub(super) cluster_key: PathBuf,
 }
 
-pub(super) async fn run(join: &Join) -> Result<()> {
+impl Join {
+    fn token(&self) -> Result<Option<JoinToken>> {
+        let text = self.token.as_deref().filter(|text| !text.is_empty());
+        Ok(text
+            .map(str::parse::<Invitation>)
+            .transpose()?
+            .map(|invitation| invitation.token))
+    }
+}
+
+pub(super) async fn run(join: &Join) -> Result<Outcome> {
+    if let Some(identity) = place::identity(&join.place.data)? {
+        let mut differences = join.place.differences(&join.cluster_key)?;
+        if let Some(token) = join.token()? {
+            differences.compare_token(&identity, &token);
+        }
+        return differences.refuse(&join.place.data, HOW_TO_DIFFER);
+    }
     let name = joined(join).await?;
     daemon::telemetry::say(format_args!("Joined as {name}. {}", join.place.how_to_start()));
-    Ok(())
+    Ok(Outcome::Changed)
 }
 
 /// Joins with the token and writes the data directory. Returns this coordinator's new name.
 pub(super) async fn joined(join: &Join) -> Result<PeerName> {
     let place = &join.place;
     place.refuse_existing()?;
-    let Invitation { token, .. } = join.token.parse()?;
+    let token = join
+        .token()?
+        .context("give --token, with the invitation of `parikshactl coordinator invite`")?;
     if !matches!(token.newcomer, Newcomer::Coordinator(_)) {
         bail!("this token is for an exam server; make one with parikshactl coordinator invite");
     }

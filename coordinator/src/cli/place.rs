@@ -1,16 +1,26 @@
-//! The arguments that `init` and `join` share, and the files that both write into a new data directory.
+//! The arguments that `init` and `join` share, the files that both write into a new data directory, and
+//! how a directory that is set up differs from them.
 
-use std::path::{Path, PathBuf};
+use std::{
+    fs,
+    path::{Path, PathBuf},
+};
 
 use anyhow::{Context, Result, bail};
 use cluster::keys::{
     authority,
+    cluster_key::ClusterKey,
     own_certificates::{HTTPS_CERTIFICATE_FILE, HTTPS_KEY_FILE, IDENTITY_DIRECTORY},
 };
-use link::PrivateKey;
+use daemon::Settings;
+use link::{Identity, PrivateKey};
 use store::whole_file;
+use upkeep::Differences;
 
-use crate::config::{self, CONFIG_FILE};
+use crate::config::{self, CONFIG_FILE, CoordinatorSettings};
+
+/// What to do about a difference between a machine and what a set-up command asks for.
+pub(super) const HOW_TO_DIFFER: &str = "Correct the command. To change an address, use `pariksha-coordinator config set`; for another machine, take another directory.";
 
 /// The arguments that `init` and `join` share.
 #[derive(Debug, clap::Args)]
@@ -44,9 +54,30 @@ impl MachineArguments {
         Ok(())
     }
 
+    /// Returns how the coordinator in the data directory differs from these arguments and the file `cluster_key`.
+    pub(super) fn differences(&self, cluster_key: &Path) -> Result<Differences> {
+        let (held, mut found) = (written_settings(&self.data)?, Differences::default());
+        ClusterKey::read(cluster_key)?;
+        found.compare(
+            "--cluster-key",
+            fs::canonicalize(&held.cluster_key_file)
+                .unwrap_or(held.cluster_key_file)
+                .display(),
+            fs::canonicalize(cluster_key)?.display(),
+        );
+        found.compare("--link-address", &held.link.address, &self.link_address);
+        if let Some(advertised) = &self.advertise_link_address {
+            found.compare("--advertise-link-address", held.link.advertised(), advertised);
+        }
+        found.compare("--ops-address", &held.ops.address, &self.ops_address);
+        let certificate = self.data.join(IDENTITY_DIRECTORY).join(HTTPS_CERTIFICATE_FILE);
+        found.compare_hosts(&certificate, &self.names)?;
+        Ok(found)
+    }
+
     /// Lists the data directory, ignoring the `lost+found` that it has if it is a mount point.
     pub(super) fn entries(&self) -> Vec<PathBuf> {
-        let entries = std::fs::read_dir(&self.data).into_iter().flatten().flatten();
+        let entries = fs::read_dir(&self.data).into_iter().flatten().flatten();
         entries
             .map(|entry| entry.path())
             .filter(|path| !path.ends_with("lost+found"))
@@ -98,9 +129,27 @@ impl MachineArguments {
     }
 }
 
+/// Returns the identity of the coordinator in `data`, or `None` if none was set up there.
+pub(super) fn identity(data: &Path) -> Result<Option<Identity>> {
+    let directory = data.join(IDENTITY_DIRECTORY);
+    let is_complete = directory.join(link::CERTIFICATE_FILE).exists();
+    let identity = is_complete.then(|| Identity::load(&directory)).transpose()?;
+    if identity.as_ref().is_some_and(|one| !one.name().is_coordinator()) {
+        bail!("{} is an exam server's; take another directory", data.display());
+    }
+    Ok(identity)
+}
+
+/// Returns the settings as `coordinator.toml` has them. The environment is left out, because it may be another when the
+/// coordinator runs.
+pub(super) fn written_settings(data: &Path) -> Result<CoordinatorSettings> {
+    let defaults = Settings::with_defaults(&CoordinatorSettings::default())?;
+    Ok(defaults.file_if_present(&data.join(CONFIG_FILE))?.load()?)
+}
+
 fn make_directory(path: &Path) -> Result<()> {
     use std::os::unix::fs::DirBuilderExt;
-    std::fs::DirBuilder::new()
+    fs::DirBuilder::new()
         .recursive(true)
         .mode(0o700)
         .create(path)

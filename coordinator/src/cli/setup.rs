@@ -9,14 +9,14 @@ use std::{
 };
 
 use anyhow::{Context, Result, bail, ensure};
-use cluster::keys::{cluster_key::ClusterKey, own_certificates::IDENTITY_DIRECTORY};
+use cluster::keys::{authority, cluster_key::ClusterKey};
 use daemon::stdout;
-use link::{Fingerprint, Limits, TrustAnchor};
+use link::{Fingerprint, Identity, Limits, TrustAnchor};
 use ops_api::context_file::{ContextFile, INSTALLED_CONTEXT};
 use protocol::wire::{invitation::Invitation, join::Newcomer};
 use store::whole_file;
 use upkeep::{
-    Finding, Findings, Package, block_on,
+    Differences, Finding, Findings, Outcome, Package, block_on,
     centre::{self, Reachability},
     machine,
     package::give_to_user,
@@ -29,7 +29,7 @@ use super::{
     init::{self, Init},
     join::{self, Join},
     local_client,
-    place::MachineArguments,
+    place::{self, HOW_TO_DIFFER, MachineArguments},
 };
 use crate::config::CoordinatorSettings;
 
@@ -74,23 +74,10 @@ pub(super) struct Reached {
     address: Option<IpAddr>,
 }
 
-pub(super) fn run(flags: &Setup) -> Result<()> {
+pub(super) fn run(flags: &Setup) -> Result<Outcome> {
     PACKAGE.may_be_changed("setup")?;
-    if Path::new(PACKAGE.data)
-        .join(IDENTITY_DIRECTORY)
-        .join(link::CERTIFICATE_FILE)
-        .exists()
-    {
-        if let Some(invitation) = &flags.invitation {
-            prompt::refuse_another_centre(PACKAGE, invitation)?;
-        } else if flags.cluster_key.is_some() {
-            prompt::refuse_another_centre(PACKAGE, &prompt::invitation(None)?.to_string())?;
-        }
-        stdout::line(
-            "This machine is part of a main server already, and keeps its data. No invitation is used.",
-        )?;
-        refuse_faults(&Findings(PACKAGE.findings()))?;
-        return start();
+    if let Some(identity) = place::identity(PACKAGE.data.as_ref())? {
+        return run_again(flags, &identity);
     }
     let said = match (&flags.cluster, &flags.invitation) {
         (Some(said), _) | (_, Some(said)) => said.clone(),
@@ -119,7 +106,46 @@ pub(super) fn run(flags: &Setup) -> Result<()> {
             "The main server is made. Copy these two files to a safe now; no backup holds them:\n  {KEY_FILE}\n  {INSTALLED_CONTEXT}"
         ))?;
     }
-    start()
+    start().map(|()| Outcome::Changed)
+}
+
+/// Compares a machine that is set up with the flags that were given, and sees to it that its service runs.
+fn run_again(flags: &Setup, identity: &Identity) -> Result<Outcome> {
+    let (data, mut differences) = (Path::new(PACKAGE.data), Differences::default());
+    let held = place::written_settings(data)?;
+    if let Some(given) = &flags.invitation {
+        let token = prompt::invitation(Some(given))?.token;
+        prompt::refuse_another_centre(PACKAGE, identity, &token)?;
+        differences.compare_token(identity, &token);
+    }
+    // The manual says to delete the copy of the key after the first run.
+    if let Some(file) = flags.cluster_key.as_ref().filter(|file| file.exists())
+        && ClusterKey::read(file)?.check_value() != ClusterKey::read(&held.cluster_key_file)?.check_value()
+    {
+        differences.add(format_args!("its key is another than {}", file.display()));
+    }
+    init::compare_founding(
+        data,
+        identity,
+        (flags.cluster.as_deref(), flags.zone.as_ref()),
+        &mut differences,
+    )?;
+    let host = authority::host_of(held.link.advertised()).unwrap_or_default();
+    if let Some(name) = &flags.reached.name {
+        differences.compare("--host", host.to_lowercase(), name.to_lowercase());
+    }
+    if let Some(address) = flags.reached.address {
+        differences.compare("--address", &host, address);
+    }
+    differences.refuse(data, HOW_TO_DIFFER)?;
+    stdout::line(
+        "This machine is part of a main server already, and keeps its data. No invitation is used.",
+    )?;
+    refuse_faults(&Findings(PACKAGE.findings()))?;
+    // parikshactl keeps its copy current, so the first one must not replace it.
+    let is_installed = !Path::new(INSTALLED_CONTEXT).exists() && install_context()?;
+    let outcome = Outcome::changed_if(is_installed || !PACKAGE.is_in_service());
+    start_service().map(|()| outcome)
 }
 
 impl Reached {
@@ -211,7 +237,7 @@ fn further(
             .into_iter()
             .next()
             .context("the main server does not answer")?,
-        token: token.to_string(),
+        token: Some(token.to_string()),
         cluster_key: install_key(&key_file, KEY_FILE.as_ref())?,
     };
     Ok(stdout::line(format_args!(
@@ -249,15 +275,27 @@ pub(super) fn refuse_faults(findings: &Findings) -> Result<()> {
     Ok(())
 }
 
-/// Starts the service on the prepared data directory, waits until it is a voter, and runs `doctor`.
+/// Starts the service on a data directory that was just prepared.
 pub(super) fn start() -> Result<()> {
+    install_context()?;
+    start_service()
+}
+
+/// Installs a copy of `ops.json`, because parikshactl writes to it as root. Returns `false` on all machines but the
+/// first, which have none.
+fn install_context() -> Result<bool> {
+    let Some(context) = ContextFile::read(PACKAGE.data.as_ref())? else {
+        return Ok(false);
+    };
+    fs::create_dir_all(Path::new(INSTALLED_CONTEXT).parent().unwrap_or(Path::new("/")))?;
+    context.write_to(INSTALLED_CONTEXT.as_ref())?;
+    Ok(true)
+}
+
+/// Starts the service, waits until it is a voter, and runs `doctor`.
+fn start_service() -> Result<()> {
     let run = Run::at(PACKAGE.data);
     give_to_user(&run.settings()?.cluster_key_file)?;
-    if let Some(context) = ContextFile::read(&run.data)? {
-        // Only the first machine has an ops.json. Install a copy, because parikshactl writes to it as root.
-        fs::create_dir_all(Path::new(INSTALLED_CONTEXT).parent().unwrap_or(Path::new("/")))?;
-        context.write_to(INSTALLED_CONTEXT.as_ref())?;
-    }
     PACKAGE.enable()?;
     stdout::line("Waiting until it has everything from the others, three minutes at most …")?;
     // After the wait, `doctor` reports whatever is still missing.

@@ -30,8 +30,15 @@ fn init_makes_a_private_data_directory_once() {
         let mode = std::fs::metadata(data.join(name)).unwrap().permissions().mode();
         assert_eq!(mode & 0o777, 0o600, "{name}");
     }
-    let again = init_for_test(&data, &key, &[]).unwrap_err().to_string();
-    assert!(again.contains("not empty"), "{again}");
+    init_for_test(&data, &key, &[]).unwrap();
+    assert_eq!(ContextFile::read(&data).unwrap().unwrap().token, context.token);
+    let other = init_for_test(&data, &key, &["other.example"])
+        .unwrap_err()
+        .to_string();
+    assert!(other.contains("and not for other.example"), "{other}");
+    std::fs::remove_dir_all(data.join("identity")).unwrap();
+    let strange = init_for_test(&data, &key, &[]).unwrap_err().to_string();
+    assert!(strange.contains("not empty"), "{strange}");
 }
 
 #[test]

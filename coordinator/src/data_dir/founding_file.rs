@@ -13,7 +13,8 @@ const FOUNDING_FILE: &str = "founding.bin";
 /// An empty file beside `founding.bin`, which exists if the cluster is founded on one PC.
 const ONE_PC_MARK: &str = "founding-one-pc";
 
-/// A file beside `founding.bin` with the cluster's time zone as JSON, unless that is India's.
+/// A file beside `founding.bin` with the cluster's first time zone as JSON, unless that is India's. It stays, so that a
+/// repeated `init` can be compared with it.
 const ZONE_FILE: &str = "founding-zone.json";
 
 pub(crate) fn write_zone(data: &Path, zone: &Zone) -> io::Result<()> {
@@ -50,10 +51,8 @@ pub(crate) fn read(data: &Path) -> io::Result<Option<Command>> {
 }
 
 pub(crate) fn remove(data: &Path) -> io::Result<()> {
-    for file in [ONE_PC_MARK, ZONE_FILE].map(|name| data.join(name)) {
-        if file.exists() {
-            std::fs::remove_file(file)?;
-        }
+    if is_one_pc(data) {
+        std::fs::remove_file(data.join(ONE_PC_MARK))?;
     }
     std::fs::remove_file(data.join(FOUNDING_FILE))
 }

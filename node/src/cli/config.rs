@@ -2,6 +2,7 @@
 
 use anyhow::ensure;
 use daemon::stdout;
+use upkeep::Outcome;
 
 use super::{Failure, PathArgs};
 use crate::app::config::NodeSettings;
@@ -27,21 +28,22 @@ pub(super) struct Set {
     value: String,
 }
 
-pub(super) fn set(Set { place, key, value }: &Set) -> Result<(), Failure> {
+pub(super) fn set(Set { place, key, value }: &Set) -> Result<Outcome, Failure> {
     upkeep::Package::NODE.may_be_read(&place.data)?;
     let file = place
         .config
         .clone()
         .unwrap_or_else(|| place.data().configuration());
-    upkeep::setting::set(&file, key, value, |trial| {
+    let outcome = upkeep::setting::set(&file, key, value, |trial| {
         usable(
             key,
             &crate::app::config::layers(&place.data(), Some(trial))?.load()?,
         )
     })?;
-    Ok(stdout::line(
-        "It holds from the next start. When nobody sits: sudo systemctl restart pariksha-node",
-    )?)
+    if outcome.is_changed() {
+        stdout::line("It holds from the next start. When nobody sits: sudo systemctl restart pariksha-node")?;
+    }
+    Ok(outcome)
 }
 
 /// Rejects values of `key` that would parse, but make the service fail after its restart.

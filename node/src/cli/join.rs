@@ -1,4 +1,5 @@
-//! `join`: makes this machine a node of a cluster. Writes `identity/` and `node.toml` into the data directory.
+//! `join`: makes this machine a node of a cluster. Writes `identity/` and `node.toml` into the data directory. A
+//! machine that has joined is only compared with the flags.
 
 use std::{
     fmt::Write as _,
@@ -8,10 +9,19 @@ use std::{
 
 use anyhow::{Context, bail};
 use daemon::stdout;
-use link::Limits;
+use link::{Identity, Limits};
+use protocol::wire::invitation::Invitation;
+use upkeep::{Differences, Outcome};
 
-use super::{Failure, link_host};
-use crate::identity::join::{self, Request, Welcome};
+use super::{Failure, PathArgs, link_host, operator_port::NodeArgs};
+use crate::{
+    app::config::{DataDirectory, NodeSettings},
+    identity::join::{self, HTTPS_CERTIFICATE_FILE, Request, Welcome},
+};
+
+/// What to do about a difference between a node and what a set-up command asks for.
+pub(super) const HOW_TO_DIFFER: &str =
+    "Correct the command. To change an address, use `pariksha-node move` or `pariksha-node config set`.";
 
 /// The flags of `join`.
 #[derive(Debug, clap::Args)]
@@ -19,9 +29,9 @@ pub(super) struct Join {
     /// The data directory to make.
     #[arg(long, value_name = "DIR", env = "PARIKSHA_NODE_DATA")]
     pub(super) data: PathBuf,
-    /// The invitation from `parikshactl node invite`.
-    #[arg(long)]
-    pub(super) token: String,
+    /// The invitation from `parikshactl node invite`. A machine that has joined needs none.
+    #[arg(long, env = "PARIKSHA_JOIN_TOKEN", hide_env_values = true)]
+    pub(super) token: Option<String>,
     /// An address of the main server; may be given several times.
     #[arg(long = "main-server", value_name = "HOST:PORT", required = true)]
     pub(super) coordinators: Vec<String>,
@@ -49,15 +59,79 @@ pub(super) struct Join {
     pub(super) names: Vec<String>,
 }
 
-pub(super) fn run(flags: &Join) -> Result<(), Failure> {
+impl Join {
+    fn token(&self) -> Option<&str> {
+        self.token.as_deref().filter(|text| !text.is_empty())
+    }
+}
+
+pub(super) fn run(flags: &Join) -> Result<Outcome, Failure> {
+    let data = DataDirectory(flags.data.clone());
+    if data.identity().join(link::CERTIFICATE_FILE).exists() {
+        return Ok(differences(flags, &data)?.refuse(&flags.data, HOW_TO_DIFFER)?);
+    }
     let welcome = joined(flags)?;
-    Ok(stdout::line(format_args!(
+    stdout::line(format_args!(
         "Joined as exam server {} ({}) of district {}. Start it with: pariksha-node run --data {}",
         welcome.node,
         welcome.name,
         welcome.district,
         flags.data.display()
-    ))?)
+    ))?;
+    Ok(Outcome::Changed)
+}
+
+/// Returns how the node in `data` differs from `flags`. `--main-server` only says where to ask, and is not compared.
+fn differences(flags: &Join, data: &DataDirectory) -> anyhow::Result<Differences> {
+    let (held, mut found) = (written_settings(data)?, Differences::default());
+    let identity = Identity::load(&data.identity())?;
+    if identity.name().is_coordinator() {
+        found.add("it is a machine of the main server");
+    } else if let Some(text) = flags.token() {
+        found.compare_token(&identity, &text.parse::<Invitation>()?.token);
+    }
+    let plain =
+        |address: Option<SocketAddr>| address.map_or_else(|| "none".to_owned(), |one| one.to_string());
+    found.compare(
+        "--link-address",
+        held.link.address,
+        link_bind(&flags.link_address)?,
+    );
+    found.compare("--https-address", held.http.https_address, flags.https_address);
+    found.compare(
+        "--plain-address",
+        plain(held.http.plain_address),
+        plain(flags.plain_address),
+    );
+    found.compare(
+        "--operator-address",
+        held.operator.address,
+        flags.operator_address,
+    );
+    let public_url = public_url(flags)?;
+    let names = https_names(&flags.names, flags.https_address, &public_url);
+    found.compare_hosts(&data.identity().join(HTTPS_CERTIFICATE_FILE), &names)?;
+    // The centre keeps the addresses that others use, so only a running node can say them.
+    let place = PathArgs {
+        data: flags.data.clone(),
+        config: None,
+    };
+    let running = NodeArgs::at(place, held.operator.address).diagnostics();
+    if let Some(own) = running.ok().and_then(|report| report.own) {
+        found.compare("--public-url", own.candidate_url, public_url);
+        let advertised = flags.advertise_link_address.as_ref();
+        if let Some(advertised) = advertised.filter(|named| port_on_every_address(named).is_none()) {
+            found.compare("--advertise-link-address", own.link_address, advertised);
+        }
+    }
+    Ok(found)
+}
+
+/// Returns the settings as `node.toml` has them. The environment is left out, because it may be another when the node
+/// runs.
+pub(super) fn written_settings(data: &DataDirectory) -> anyhow::Result<NodeSettings> {
+    let defaults = daemon::Settings::with_defaults(&NodeSettings::default())?;
+    Ok(defaults.file_if_present(&data.configuration())?.load()?)
 }
 
 /// Redeems the one-time token at the centre, and writes the data directory.
@@ -71,7 +145,10 @@ pub(super) fn joined(flags: &Join) -> Result<Welcome, Failure> {
     let runtime = super::runtime()?;
     let request = Request {
         data: flags.data.clone(),
-        token: flags.token.clone(),
+        token: flags
+            .token()
+            .context("give --token, with the invitation of `parikshactl node invite`")?
+            .to_owned(),
         coordinators: flags.coordinators.clone(),
         link_address: runtime.block_on(advertised(flags))?,
         https_names: https_names(&flags.names, flags.https_address, &public_url),
@@ -81,9 +158,7 @@ pub(super) fn joined(flags: &Join) -> Result<Welcome, Failure> {
     let configuration = |_: &Welcome| configuration(flags, bind);
     let welcome = runtime.block_on(join::join(&request, &Limits::default(), configuration))?;
     // What an earlier node in this directory refused may be the installation that has just admitted this one.
-    crate::app::config::DataDirectory(request.data)
-        .replaced_histories()
-        .forget()?;
+    DataDirectory(request.data).replaced_histories().forget()?;
     Ok(welcome)
 }
 
@@ -209,7 +284,7 @@ mod tests {
     use clap::Parser;
 
     use super::*;
-    use crate::app::config::{DataDirectory, NodeSettings, layers};
+    use crate::app::config::layers;
 
     #[derive(Parser)]
     struct Line {

@@ -8,10 +8,10 @@ use std::{
 
 use anyhow::{Result, anyhow, ensure};
 use daemon::stdout;
-use link::{Fingerprint, Limits, TrustAnchor};
+use link::{Fingerprint, Identity, Limits, TrustAnchor};
 use protocol::wire::{invitation::Invitation, join::Newcomer};
 use upkeep::{
-    Finding, Findings, Package, Verdict, block_on,
+    Differences, Finding, Findings, Outcome, Package, Verdict, block_on,
     centre::{self, Reachability},
     machine, prompt, within,
 };
@@ -22,7 +22,10 @@ use super::{
     link_host,
     operator_port::NodeArgs,
 };
-use crate::app::config::NodeSettings;
+use crate::{
+    app::config::{DataDirectory, NodeSettings},
+    identity::join::HTTPS_CERTIFICATE_FILE,
+};
 
 /// How long `setup` waits for the node to become ready and to connect to its peers.
 const READY_WITHIN: Duration = Duration::from_mins(1);
@@ -38,9 +41,9 @@ pub(super) struct Setup {
     /// This machine's address in the hall, where it has several.
     #[arg(long, value_name = "IP")]
     address: Option<IpAddr>,
-    /// The port of the exam page.
-    #[arg(long, default_value_t = 443, value_parser = clap::value_parser!(u16).range(1..))]
-    port: u16,
+    /// The port of the exam page [default: 443].
+    #[arg(long, value_parser = clap::value_parser!(u16).range(1..))]
+    port: Option<u16>,
     /// An address of the main server, beside those in the invitation.
     #[arg(long = "main-server", value_name = "HOST:PORT")]
     centre: Vec<String>,
@@ -49,19 +52,19 @@ pub(super) struct Setup {
     allow_volatile_data: bool,
 }
 
-pub(super) fn run(flags: &Setup) -> Result<(), Failure> {
+pub(super) fn run(flags: &Setup) -> Result<Outcome, Failure> {
     Package::NODE.may_be_changed("setup")?;
     let here = NodeArgs::packaged();
-    if here.place.data().identity().join(link::CERTIFICATE_FILE).exists() {
-        if let Some(invitation) = &flags.invitation {
-            prompt::refuse_another_centre(Package::NODE, invitation)?;
-        }
+    let outcome = if here.place.data().identity().join(link::CERTIFICATE_FILE).exists() {
+        refuse_differences(flags, &here.place.data())?;
         stdout::line("This machine has joined already, and keeps its data. No invitation is used.")?;
         ensure_nothing_in_the_way(&here, flags)?;
+        Outcome::changed_if(!Package::NODE.is_in_service())
     } else {
         let welcome = join::joined(&checked(flags)?)?;
         stdout::line(format_args!("Joined as {}. The service starts.", welcome.name))?;
-    }
+        Outcome::Changed
+    };
     Package::NODE.enable()?;
     stdout::line("Waiting for the main server and the other exam server, a minute at most …")?;
     // A timeout is not an error here, because the doctor's findings below report what is still missing.
@@ -81,7 +84,7 @@ pub(super) fn run(flags: &Setup) -> Result<(), Failure> {
     let is_accepted = flags.accepts(&mut findings);
     stdout::line(findings.shown(false))?;
     if is_accepted {
-        Ok(())
+        Ok(outcome)
     } else {
         Err(anyhow!("the lines with FAULT say what to do").into())
     }
@@ -107,6 +110,35 @@ impl Setup {
         }
         is_accepted
     }
+}
+
+/// Fails if the node in `data` is otherwise than the flags that were given ask for.
+fn refuse_differences(flags: &Setup, data: &DataDirectory) -> Result<()> {
+    let mut differences = Differences::default();
+    if let Some(given) = &flags.invitation {
+        let (identity, token) = (
+            Identity::load(&data.identity())?,
+            prompt::invitation(Some(given))?.token,
+        );
+        prompt::refuse_another_centre(Package::NODE, &identity, &token)?;
+        differences.compare_token(&identity, &token);
+    }
+    if let Some(port) = flags.port {
+        differences.compare(
+            "--port",
+            join::written_settings(data)?.http.https_address.port(),
+            port,
+        );
+    }
+    let hosts = Vec::from_iter(
+        flags
+            .name
+            .iter()
+            .cloned()
+            .chain(flags.address.map(|one| one.to_string())),
+    );
+    differences.compare_hosts(&data.identity().join(HTTPS_CERTIFICATE_FILE), &hosts)?;
+    differences.refuse(&data.0, join::HOW_TO_DIFFER).map(drop)
 }
 
 /// Fails if the package has faults, or if a manually installed node is in the way: it still runs on the data directory,
@@ -148,9 +180,12 @@ fn checked(flags: &Setup) -> Result<Join> {
         !one.parse::<SocketAddr>()
             .is_ok_and(|one| machine::is_here(one.ip()))
     });
-    let host = flags.name.clone().or_else(|| invitation.host.clone());
+    let (host, port) = (
+        flags.name.clone().or_else(|| invitation.host.clone()),
+        flags.port.unwrap_or(443),
+    );
     let named = match &host {
-        Some(host) => block_on(centre::look_up(&format!("{host}:{}", flags.port)))?,
+        Some(host) => block_on(centre::look_up(&format!("{host}:{port}")))?,
         None => Vec::new(),
     };
     let address = prompt::address(
@@ -160,7 +195,7 @@ fn checked(flags: &Setup) -> Result<Join> {
     stdout::line("Looking at this machine and at the way to the main server …")?;
     let (usual, https_address) = (
         NodeSettings::default(),
-        SocketAddr::from((Ipv4Addr::UNSPECIFIED, flags.port)),
+        SocketAddr::from((Ipv4Addr::UNSPECIFIED, port)),
     );
     let mut findings = Findings(Package::NODE.findings());
     findings.add(machine::node_disk(Package::NODE.data.as_ref()));
@@ -177,14 +212,14 @@ fn checked(flags: &Setup) -> Result<Join> {
         );
     }
     let host = host.unwrap_or_else(|| link_host::as_host(address));
-    let port = if flags.port == 443 {
+    let port = if port == 443 {
         String::new()
     } else {
-        format!(":{}", flags.port)
+        format!(":{port}")
     };
     Ok(Join {
         data: Package::NODE.data.into(),
-        token: invitation.token.to_string(),
+        token: Some(invitation.token.to_string()),
         coordinators: invitation.coordinators,
         link_address: usual.link.address.to_string(),
         advertise_link_address: Some(SocketAddr::new(address, usual.link.address.port()).to_string()),
@@ -232,7 +267,7 @@ mod tests {
                 invitation: None,
                 name: None,
                 address: None,
-                port: 443,
+                port: None,
                 centre: Vec::new(),
                 allow_volatile_data,
             };

@@ -82,6 +82,11 @@ impl Package {
         done.with_context(|| format!("see why with: sudo journalctl -u {} -n 20", self.name))
     }
 
+    /// Returns whether the service runs, and starts with the machine.
+    pub fn is_in_service(self) -> bool {
+        self.systemctl("is-enabled").is_ok() && self.systemctl("is-active").is_ok()
+    }
+
     /// Makes the service's user the owner of the data, enables the service and its upgrade timer, and starts the
     /// service.
     pub fn enable(self) -> Result<()> {

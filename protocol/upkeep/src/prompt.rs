@@ -8,7 +8,7 @@ use std::{
 };
 
 use anyhow::{Context, Result, bail, ensure};
-use protocol::wire::invitation::Invitation;
+use protocol::wire::{invitation::Invitation, join::JoinToken};
 
 use crate::{machine, package::Package, system::run};
 
@@ -70,10 +70,9 @@ pub fn invitation(given: Option<&str>) -> Result<Invitation> {
     )
 }
 
-/// Fails if the invitation `given` is from a different centre than the one that this machine has already joined.
-pub fn refuse_another_centre(package: Package, given: &str) -> Result<()> {
-    let (Package { name, data }, invited) = (package, invitation(Some(given))?.token);
-    let identity = link::Identity::load(&Path::new(data).join("identity"))?;
+/// Fails if `invited` is from a different centre than the one that this machine has joined with `identity`.
+pub fn refuse_another_centre(package: Package, identity: &link::Identity, invited: &JoinToken) -> Result<()> {
+    let Package { name, data } = package;
     ensure!(
         identity.authorities().fingerprint() == invited.ca_fingerprint.0.into(),
         "nothing was changed: this machine belongs to another main server than the invitation. If it was set up by mistake and holds \

@@ -1,5 +1,5 @@
 //! `setup`: validates all its input, and only then writes the invitation and the settings. It can be run again to
-//! change either.
+//! change either, and restarts the service only then.
 
 use std::{
     fs::{self, DirBuilder},
@@ -13,7 +13,7 @@ use anyhow::{Context as _, Result, anyhow, bail, ensure};
 use daemon::stdout;
 use portal_format::Invitation;
 use store::whole_file;
-use upkeep::{Findings, prompt, setting};
+use upkeep::{Findings, Outcome, prompt, setting};
 
 use super::{
     doctor,
@@ -57,7 +57,7 @@ pub(super) struct Setup {
     metrics_listen: Option<SocketAddr>,
 }
 
-pub(super) fn run(place: &PortalDirectory, flags: &Setup) -> Result<()> {
+pub(super) fn run(place: &PortalDirectory, flags: &Setup) -> Result<Outcome> {
     let is_service = place.is_service_directory();
     ensure!(
         !is_service || rustix::process::geteuid().is_root(),
@@ -68,15 +68,24 @@ pub(super) fn run(place: &PortalDirectory, flags: &Setup) -> Result<()> {
     let made = DirBuilder::new().recursive(true).mode(0o700).create(place.path());
     made.with_context(|| format!("{} cannot be made", place.path().display()))?;
     whole_file::sync_parent(place.path())?;
-    write_settings(place, &changes(flags, &old, files.as_ref()))?;
-    whole_file::replace(&place.0.invitation(), format!("{invitation}\n").as_bytes())?;
+    let mut outcome = write_settings(place, &changes(flags, &old, files.as_ref()))?;
+    if place
+        .stored_invitation()?
+        .is_none_or(|held| held.to_string() != invitation.to_string())
+    {
+        whole_file::replace(&place.0.invitation(), format!("{invitation}\n").as_bytes())?;
+        outcome = Outcome::Changed;
+    }
     place.0.chown_to_owner(&place.0.invitation())?;
 
     let mut findings = Findings::default();
     findings.add(doctor::https(place, &place.settings()?.http, &invitation));
     if is_service {
-        PACKAGE.systemctl("enable")?;
-        PACKAGE.systemctl("restart")?;
+        outcome = outcome.or(Outcome::changed_if(!PACKAGE.is_in_service()));
+        if outcome.is_changed() {
+            PACKAGE.systemctl("enable")?;
+            PACKAGE.systemctl("restart")?;
+        }
         stdout::line(format_args!("{findings}The portal for {} runs.", invitation.url))?;
     } else {
         let start = place.command("run");
@@ -85,7 +94,7 @@ pub(super) fn run(place: &PortalDirectory, flags: &Setup) -> Result<()> {
             invitation.url
         ))?;
     }
-    Ok(())
+    Ok(outcome)
 }
 
 fn check(
@@ -163,15 +172,17 @@ fn changes(
     changes
 }
 
-fn write_settings(place: &PortalDirectory, changes: &[(&str, String)]) -> Result<()> {
+fn write_settings(place: &PortalDirectory, changes: &[(&str, String)]) -> Result<Outcome> {
     let file = place.0.settings();
     if !file.exists() {
         whole_file::replace_public(&file, SETTINGS_HEADING.as_bytes())?;
     }
+    let mut outcome = Outcome::Unchanged;
     for (key, value) in changes {
-        setting::set(&file, key, value, |trial| {
+        outcome = outcome.or(setting::set(&file, key, value, |trial| {
             Ok(settings::layers(trial)?.load::<PortalSettings>().map(drop)?)
-        })?;
+        })?);
     }
-    Ok(place.0.chown_to_owner(&file)?)
+    place.0.chown_to_owner(&file)?;
+    Ok(outcome)
 }

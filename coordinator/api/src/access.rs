@@ -6,4 +6,6 @@ pub mod approvals;
 pub mod audit;
 pub mod examiners;
 pub mod named;
+pub mod token_rights;
 pub mod token_secret;
+pub mod tokens;

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     Operation, Spec,
-    access::{accounts, approvals},
+    access::{accounts, approvals, tokens},
     close::closings,
     exam_day::{amendments, cases, halls},
     machines::members,
@@ -22,7 +22,7 @@ pub const SEGMENT: &str = "dry-run";
 /// the whole operation.
 pub const OPERATIONS: [Spec; 18] = [
     accounts::RemoveAccount::SPEC,
-    accounts::RemoveToken::SPEC,
+    tokens::RemoveToken::SPEC,
     accounts::ResetAccount::SPEC,
     approvals::ApproveRequest::SPEC,
     cases::DismissCases::SPEC,

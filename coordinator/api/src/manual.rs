@@ -14,7 +14,7 @@ use serde_json::Value;
 
 use crate::{
     AttemptRow, Method, Operation, Parameter, Permission, PersonalData, ProblemBody, Spec, Upload, Visit,
-    access::{examiners, named::Named, tokens},
+    access::{examiners, named::Named, token_rights},
     download, operations,
 };
 
@@ -124,7 +124,7 @@ fn describe(spec: Spec, docs: &Docs, has_example: bool) -> openapi::Operation {
     } else {
         ""
     };
-    let owners = match [false, true].map(|is_read_only| tokens::token_may_call(spec, is_read_only)) {
+    let owners = match [false, true].map(|is_read_only| token_rights::token_may_call(spec, is_read_only)) {
         [false, _] => "",
         [true, false] => " An owner's token may call it, unless it is read-only.",
         [true, true] => " An owner's token may call it, also a read-only one.",

@@ -5,7 +5,7 @@
 
 use crate::{
     Operation, Spec, Visit,
-    access::{accounts, approvals, audit, examiners},
+    access::{accounts, approvals, audit, examiners, tokens},
     close::{closings, endings, screening},
     exam_day::{amendments, cases, deliveries, halls, monitoring, overview, readiness},
     machines::{backups, districts, lan, logs, members, one_pc, zone},
@@ -29,7 +29,7 @@ where
     V: sittings::Visitor + stored_scores::Visitor + one_pc::Visitor + marks::Visitor + logs::Visitor,
     V: approvals::Visitor + shares::Visitor + candidates::Visitor + amendments::Visitor + slips::Visitor,
     V: accounts::Visitor + audit::Visitor + overview::Visitor + halls::Visitor + cases::Visitor,
-    V: endings::Visitor + zone::Visitor + held_marks::Visitor + corrections::Visitor,
+    V: tokens::Visitor + endings::Visitor + zone::Visitor + held_marks::Visitor + corrections::Visitor,
     V: examiners::Visitor + reports::Visitor + analysis::Visitor + records::Visitor + review::Visitor,
     V: board::Visitor + banks::Visitor + test_banks::Visitor + allotment::Visitor,
     V: exams::Visitor + registrations::Visitor + venues::Visitor + cards::Visitor + closings::Visitor,
@@ -96,6 +96,7 @@ where
     crate::programmes::planning::Visitor::visit_all(visitor);
     crate::programmes::certificates::Visitor::visit_all(visitor);
     accounts::Visitor::visit_all(visitor);
+    tokens::Visitor::visit_all(visitor);
     one_pc::Visitor::visit_all(visitor);
     backups::Visitor::visit_all(visitor);
     audit::Visitor::visit_all(visitor);

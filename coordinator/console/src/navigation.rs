@@ -102,7 +102,7 @@ impl Position {
         }
         match (&parts[..], cx.programme()) {
             (["programmes", programme, rest @ ..], _) => position.add_programme(cx, programme, rest).await,
-            (["banks" | "candidates", ..], Some(programme)) => {
+            (["banks" | "candidates" | "tokens", ..], Some(programme)) => {
                 position.add_programme(cx, programme, &parts).await;
             }
             _ => {}
@@ -191,6 +191,7 @@ fn section_of(cx: &Context, parts: &[&str]) -> String {
         ["report", ..] if cx.may(Permission::Records) => {
             if cx.has_examiners() { TESTS } else { EXAMS }.into()
         }
+        ["tokens"] if !cx.is_examiner() => "/people".into(),
         ["sittings"] => TODAY.into(),
         [
             "new-exam" | "term" | "board" | "applications" | "venues" | "sittings" | "cases",

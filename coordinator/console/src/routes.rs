@@ -8,7 +8,7 @@ use ops_api::{BodyKind, Method, Operation, Spec};
 use crate::{
     dispatch::{Route, Site},
     pages::{
-        access::{accounts, requests, sign_in},
+        access::{accounts, requests, sign_in, tokens},
         close::closings,
         exam_day::{amendments, cases, halls, readiness, today, troubled_venues},
         examiners,
@@ -87,8 +87,10 @@ fn people_and_machines() -> Vec<Route> {
         Get "/people/accounts/{account}", access::accounts::ListAccounts => accounts::account;
         Post "/people/accounts/{account}", access::accounts::EditAccount => accounts::change;
         Post "/people/confirm", access::accounts::ConfirmGrants => accounts::confirm;
-        Post "/people/tokens", access::accounts::AddToken => accounts::add_token;
-        Post "/people/tokens/{token}", access::accounts::RemoveToken => accounts::remove_token;
+        Post "/people/tokens", access::tokens::AddToken => accounts::add_token;
+        Get "/tokens", access::tokens::ListTokens => tokens::list;
+        Post "/tokens", access::tokens::AddOwnToken => tokens::add;
+        Post "/tokens/{token}", access::tokens::RemoveToken => tokens::remove;
         Get "/people/audit", access::audit::ListAudit => accounts::audit;
         Get "/people/audit/file", access::audit::ExportAudit => accounts::export_audit;
         Get "/machines", exam_day::overview::GetOverview => members::page;

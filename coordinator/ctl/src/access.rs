@@ -7,3 +7,4 @@ pub(crate) mod approver;
 pub(crate) mod audit;
 pub(crate) mod fresh_code;
 pub(crate) mod login;
+pub(crate) mod tokens;

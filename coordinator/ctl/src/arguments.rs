@@ -6,9 +6,7 @@ use clap::{Parser, Subcommand, error::ContextKind};
 
 use super::{
     access::{
-        accounts::{AccountCommand, TokenCommand},
-        approvals::ApprovalCommand,
-        audit::AuditCommand,
+        accounts::AccountCommand, approvals::ApprovalCommand, audit::AuditCommand, tokens::TokenCommand,
     },
     close::receipts::ReceiptCommand,
     exam_day::{
@@ -52,7 +50,7 @@ pub(super) struct Arguments {
         value_name = "FILE"
     )]
     pub(super) context: Option<PathBuf>,
-    /// A named token to act with, or where `login` keeps the session [default: your session, else the context's token]
+    /// A token to act with, or where `login` keeps the session [default: your session, else the context's token]
     #[arg(long, global = true, help_heading = GLOBAL, env = "PARIKSHA_TOKEN_FILE", value_name = "FILE")]
     pub(super) token_file: Option<PathBuf>,
     /// Print JSON instead of tables
@@ -80,7 +78,7 @@ pub(super) enum Command {
     /// People's accounts and roles
     #[command(subcommand)]
     Account(AccountCommand),
-    /// Named tokens for programs
+    /// Tokens for programs
     #[command(subcommand)]
     Token(TokenCommand),
     /// Who did what, and when

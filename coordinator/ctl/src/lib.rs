@@ -206,7 +206,7 @@ async fn dispatch(
         Command::Logout => access::login::logout(session, client, output).await,
         Command::Whoami => access::login::whoami(client, output).await,
         Command::Account(command) => access::accounts::run(command, session, client, output).await,
-        Command::Token(command) => access::accounts::tokens(command, client, output).await,
+        Command::Token(command) => access::tokens::run(command, client, output).await,
         Command::Audit(command) => access::audit::run(command, client, output).await,
         Command::Receipt(ReceiptCommand::Check { file }) => {
             close::receipts::check(&file, client, output).await

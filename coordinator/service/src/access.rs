@@ -13,3 +13,4 @@ pub(crate) mod gate;
 pub(crate) mod grants;
 pub(crate) mod officer_resets;
 pub(crate) mod running_rounds;
+pub(crate) mod tokens;

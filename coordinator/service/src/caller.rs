@@ -2,7 +2,10 @@
 
 use std::{collections::BTreeSet, net::IpAddr};
 
-use ops_api::{AlarmPlace, Permission, Spec, access::examiners};
+use ops_api::{
+    AlarmPlace, Permission, Spec,
+    access::{examiners, token_rights::token_may_call},
+};
 use protocol::{ids::DistrictId, role::Role};
 use state::{Account, Actor, Profile, examiners::ExaminerId, programmes::Duty};
 
@@ -21,6 +24,8 @@ pub enum Caller {
     Examiner(ExaminerId, Profile),
     /// An examiner who acts for a programme, or whose account is only a trainer's: see [`crate::Service::acting`].
     Acting(Box<Acting>),
+    /// A program that acts for one examiner or programme, and may call only what [`token_may_call`] allows.
+    Token(Box<TokenHolder>),
     /// The holder of a named token, or of the operators' token in strict mode.
     Program(Profile),
     /// A command on this coordinator's machine, which proved that it can read the coordinator's private key.
@@ -37,6 +42,20 @@ pub struct Acting {
     pub(crate) person: ExaminerId,
     pub(crate) duty: Duty,
     /// The person's name, with the programme's districts.
+    pub(crate) profile: Profile,
+}
+
+/// The holder of an owner's token. Unlike a manager, it acts for the same owner in every request.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct TokenHolder {
+    pub(crate) number: u64,
+    pub(crate) owner: ExaminerId,
+    /// The owner's short name, if it is a programme.
+    pub(crate) programme: Option<String>,
+    pub(crate) is_read_only: bool,
+    /// The stored form of its [`Actor`].
+    pub(crate) actor: String,
+    /// The token's name, with the owner's districts.
     pub(crate) profile: Profile,
 }
 
@@ -65,6 +84,10 @@ impl Caller {
                     Duty::Manager => is_examiners() && !is_in(examiners::NOT_FOR_PROGRAMMES),
                     Duty::Trainer => is_in(examiners::TRAINERS_OPERATIONS),
                 },
+                Self::Token(holder) => {
+                    token_may_call(spec, holder.is_read_only)
+                        && !(holder.programme.is_some() && is_in(examiners::NOT_FOR_PROGRAMMES))
+                }
                 _ => false,
             }
     }
@@ -74,16 +97,24 @@ impl Caller {
         match self {
             Self::Examiner(id, _) => Some(*id),
             Self::Acting(acting) => Some(acting.owner),
+            Self::Token(holder) => Some(holder.owner),
             _ => None,
         }
     }
 
-    /// Returns the examiner herself, even if she acts for a programme.
+    /// Returns the examiner herself, even if she acts for a programme. A token is no person, and has none of its maker's
+    /// other duties.
     pub fn person(&self) -> Option<ExaminerId> {
         match self {
             Self::Acting(acting) => Some(acting.person),
+            Self::Token(_) => None,
             other => other.examiner(),
         }
+    }
+
+    /// Returns whether the caller is a program with an owner's token.
+    pub(crate) fn is_owners_token(&self) -> bool {
+        matches!(self, Self::Token(_))
     }
 
     /// Returns the examiner if she acts only as a trainer. She then reaches only the tests that she trains.
@@ -94,10 +125,11 @@ impl Caller {
         }
     }
 
-    /// Returns the short name of the programme for which a manager or trainer acts.
+    /// Returns the short name of the programme for which a manager, a trainer or a token acts.
     pub fn programme(&self) -> Option<&str> {
         match self {
             Self::Acting(acting) => acting.programme.as_deref(),
+            Self::Token(holder) => holder.programme.as_deref(),
             _ => None,
         }
     }
@@ -107,7 +139,7 @@ impl Caller {
     pub fn has(&self, permission: Permission) -> bool {
         match self {
             _ if permission == Permission::Anyone => true,
-            Self::Anonymous(_) | Self::Examiner(..) | Self::Acting(_) => false,
+            Self::Anonymous(_) | Self::Examiner(..) | Self::Acting(_) | Self::Token(_) => false,
             Self::Operator | Self::Officer(_) => permission != Permission::Host,
             Self::Person(profile) | Self::Program(profile) => {
                 permission.roles().iter().any(|role| profile.roles.contains(role))
@@ -121,6 +153,7 @@ impl Caller {
         match self {
             Self::Person(profile) | Self::Examiner(_, profile) | Self::Program(profile) => Some(profile),
             Self::Acting(acting) => Some(&acting.profile),
+            Self::Token(holder) => Some(&holder.profile),
             Self::Anonymous(_) | Self::Operator | Self::Officer(_) | Self::Host => None,
         }
     }
@@ -159,6 +192,7 @@ impl Caller {
             | Self::Operator
             | Self::Examiner(..)
             | Self::Acting(_)
+            | Self::Token(_)
             | Self::Program(_)
             | Self::Host => None,
         }
@@ -176,6 +210,7 @@ impl Caller {
                 Some(programme) => Actor::Acting(acting.duty, &acting.profile.name, programme).to_string(),
                 None => Actor::Examiner(&acting.profile.name).to_string(),
             },
+            Self::Token(holder) => holder.actor.clone(),
             Self::Program(profile) => Actor::Token(&profile.name).to_string(),
             Self::Host => "host".to_owned(),
         }

@@ -19,6 +19,7 @@ const ALLOWED = [
   [/^Get \/(exams|exams\/\{exam\}(\/marking)?)$/u, `${WATCHERS} content marker`],
   [/ \/tests$/u, WATCHERS],
   [/ \/banks/u, "officer"],
+  [/^Get \/tokens$/u, "officer auditor"],
   [/^Get \/programmes.*\/(marks|report)$/u, "district officer auditor"],
   [/^Get \/programmes(?!.*\/(new|move|cancel|repeat|slips|settings)$)/u, "officer auditor"],
   [/ \/programmes/u, "officer"],

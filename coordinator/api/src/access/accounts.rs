@@ -1,5 +1,4 @@
-//! Accounts and sessions for people, and named tokens for programs. In paths, `{account}` is the person's name, in any
-//! letter case.
+//! Accounts and sessions for people. In paths, `{account}` is the person's name, in any letter case.
 
 use std::{collections::BTreeSet, fmt};
 
@@ -65,21 +64,6 @@ operations! {
     /// approved the account.
     Get "/api/v1/accounts/{account}/invitation", Officers,
     GetInvitation { account: String } => InvitationPart;
-
-    /// Lists the named tokens, without their secrets.
-    Get "/api/v1/tokens", Records,
-    ListTokens {} => Vec<AccountRow>;
-
-    /// Adds a named token for a program. The caller generates the token's secret, and sends only its hash.
-    Post "/api/v1/tokens", Officers,
-    AddToken {} with NewToken => Decided;
-
-    /// Revokes a named token.
-    Post "/api/v1/tokens/{token}/remove", Officers,
-    RemoveToken {
-        /// The token's name, not its secret.
-        token: String,
-    } => Decided;
 
     /// Confirms the accounts, tokens and links that one person made alone. In strict mode they do not work before that.
     /// One request has at most 200 of them. Open invitations are replaced by new ones.
@@ -270,17 +254,6 @@ pub struct OfficerReset {
     pub waits_ms: u64,
     /// The whole invitation. Null until the account is reset.
     pub invitation: Option<Secret>,
-}
-
-/// A named token to be added.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-#[serde(deny_unknown_fields)]
-pub struct NewToken {
-    /// The token's name and roles. A token cannot approve anything, even with the role `officer`.
-    pub profile: Profile,
-    /// The BLAKE3 hash of the token's secret, in hexadecimal.
-    pub secret_hash: String,
 }
 
 /// The wanted state of strict mode.

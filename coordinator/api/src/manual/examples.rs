@@ -7,7 +7,11 @@ use protocol::openapi::Example;
 use serde_json::Value;
 
 use super::tags;
-use crate::{Operation, Parameters, Visit, access::tokens, operations};
+use crate::{
+    Operation, Parameters, Visit,
+    access::{token_rights, tokens},
+    operations,
+};
 
 /// Returns the examples by the name of their operation.
 pub(super) fn all() -> BTreeMap<String, Example> {
@@ -61,7 +65,7 @@ fn the_first_tag_names_each_example_and_an_owners_token_may_call_them() {
     named.sort_unstable();
     assert_eq!(named, Vec::from_iter(examples.keys()));
     let mut refused = operations::specs();
-    refused.retain(|spec| examples.contains_key(spec.name) && !tokens::token_may_call(*spec, false));
+    refused.retain(|spec| examples.contains_key(spec.name) && !token_rights::token_may_call(*spec, false));
     assert_eq!(
         refused,
         [tokens::AddOwnToken::SPEC],

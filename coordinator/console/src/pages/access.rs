@@ -4,3 +4,4 @@ pub(crate) mod accounts;
 pub(crate) mod approval_steps;
 pub(crate) mod requests;
 pub(crate) mod sign_in;
+pub(crate) mod tokens;

@@ -1,17 +1,13 @@
-//! `parikshactl account` and `parikshactl token`, which manage people's accounts and programs' named tokens.
+//! `parikshactl account`, which manages people's accounts.
 
 use std::path::PathBuf;
 
 use clap::Subcommand;
 use ops_api::{
     Decided, Operation,
-    access::{
-        accounts::{
-            AccountRow, AddAccount, AddToken, CancelReset, ConfirmGrants, EditAccount, GetInvitation,
-            InvitationPart, ListAccounts, ListTokens, NewToken, Profile, ProfileEdit, RemoveAccount,
-            RemoveToken, ResetAccount,
-        },
-        token_secret::token_hash,
+    access::accounts::{
+        AccountRow, AddAccount, CancelReset, ConfirmGrants, EditAccount, GetInvitation, InvitationPart,
+        ListAccounts, Profile, ProfileEdit, RemoveAccount, ResetAccount,
     },
     machines::one_pc::GetInstallation,
 };
@@ -124,56 +120,6 @@ pub(crate) enum AccountCommand {
     },
 }
 
-#[derive(Debug, Subcommand)]
-pub(crate) enum TokenCommand {
-    /// Lists the named tokens
-    List,
-    /// Writes a new token to a file; it works once a second officer has approved it
-    ///
-    /// A script gives the file with --token-file.
-    Add {
-        /// What the audit log calls it, e.g. prometheus
-        name: String,
-        #[command(flatten)]
-        rights: Rights,
-        /// The file to make, which only you can read
-        #[arg(long, value_name = "FILE")]
-        out: PathBuf,
-    },
-    /// Revokes a token
-    ///
-    /// This cannot be undone. --dry-run checks it first.
-    Remove {
-        /// Its name, as `token list` shows it
-        name: String,
-        /// Only check that it is possible, and say what it would do
-        #[arg(long)]
-        dry_run: bool,
-    },
-}
-
-#[derive(Debug, clap::Args)]
-pub(crate) struct Rights {
-    /// One or more of: viewer, district, content, marker, officer, engineer, auditor, metrics
-    #[arg(long, alias = "role", value_delimiter = ',', required = true)]
-    roles: Vec<Role>,
-    /// For the role district: latur,beed
-    #[arg(long, alias = "district", value_delimiter = ',')]
-    districts: Vec<String>,
-}
-
-impl Rights {
-    fn of(self, name: String, phone: Option<String>) -> Profile {
-        Profile {
-            name,
-            phone: phone.unwrap_or_default(),
-            roles: self.roles.into_iter().collect(),
-            districts: self.districts,
-            examiner: false,
-        }
-    }
-}
-
 pub(crate) async fn run(
     command: AccountCommand,
     file: &SessionFile,
@@ -190,8 +136,11 @@ pub(crate) async fn run(
             phone,
         } => {
             let profile = Profile {
+                name,
+                phone: phone.unwrap_or_default(),
+                roles: roles.into_iter().collect(),
+                districts,
                 examiner,
-                ..Rights { roles, districts }.of(name, phone)
             };
             add(profile, client, output).await
         }
@@ -260,34 +209,6 @@ async fn reset(name: String, is_dry_run: bool, client: &Client, output: &Output)
         return dry_run::show(request, consequence, client, output).await;
     }
     invite(request, name, client, output).await
-}
-
-pub(crate) async fn tokens(command: TokenCommand, client: &Client, output: &Output) -> Result<(), Failure> {
-    match command {
-        TokenCommand::List => output.show(&client.call(ListTokens {}).await?, |rows| list(rows)),
-        TokenCommand::Add { name, rights, out } => {
-            let secret = ops_api::access::token_secret::new_token();
-            files::create_new(
-                &out,
-                format!("{secret}\n").as_bytes(),
-                ", and a token is never written over another file; name a new one",
-            )?;
-            let body = NewToken {
-                profile: rights.of(name, None),
-                secret_hash: token_hash(&secret).to_string(),
-            };
-            let decided = client.call(AddToken { body }).await;
-            // Delete the file only after a refusal. After any other failure, the centre may have accepted the token.
-            if matches!(decided, Err(Failure::Refused(_))) {
-                let _ = std::fs::remove_file(&out);
-            }
-            output.show(&decided?, summary)
-        }
-        TokenCommand::Remove { name, dry_run } => {
-            let dry_run = dry_run.then_some("Programs that use this token would be refused.");
-            decide(RemoveToken { token: name }, dry_run, client, output).await
-        }
-    }
 }
 
 async fn add(body: Profile, client: &Client, output: &Output) -> Result<(), Failure> {

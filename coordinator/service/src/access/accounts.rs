@@ -1,19 +1,14 @@
-//! Handlers for accounts, named tokens and strict mode. Each change needs two officers' approval, once that rule is in
-//! force.
+//! Handlers for accounts and strict mode. Each change needs two officers' approval, once that rule is in force.
 
 use cluster::keys::account_secrets::invitation_parts;
 use ops_api::{
     Decided,
-    access::{
-        accounts::{
-            self as api, AccountRow, AddAccount, AddToken, CallerRow, EditAccount, GetCaller, GetInvitation,
-            InvitationPart, ListAccounts, ListTokens, RemoveAccount, RemoveToken, ResetAccount, Secret,
-            SetStrict,
-        },
-        token_secret::token_hash,
+    access::accounts::{
+        self as api, AccountRow, AddAccount, CallerRow, EditAccount, GetCaller, GetInvitation,
+        InvitationPart, ListAccounts, RemoveAccount, ResetAccount, Secret, SetStrict,
     },
 };
-use protocol::{hash::Hash, role::Role, time::Instant};
+use protocol::{role::Role, time::Instant};
 use state::{AccessChange, Account, Act, Profile, Rejection, State, access::Grant, examiners::ExaminerId};
 
 use crate::{
@@ -151,46 +146,6 @@ impl Handler for GetInvitation {
             other_part,
             expires: expires.0,
         })
-    }
-}
-
-impl Handler for ListTokens {
-    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
-        let mut rows: Vec<AccountRow> = service.centre.read(|state| {
-            state
-                .tokens()
-                .map(|one| AccountRow {
-                    profile: shown(state, &one.profile),
-                    since: one.since.0,
-                    active: true,
-                    removed: false,
-                    reset_due: None,
-                    unconfirmed: state
-                        .token_grant(&one.profile.name)
-                        .is_some_and(|grant| state.is_unconfirmed(&grant)),
-                })
-                .collect()
-        });
-        rows.sort_by_key(|row| row.since);
-        Ok(rows)
-    }
-}
-
-impl Handler for AddToken {
-    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        let profile = stored(&service, self.body.profile)?;
-        let secret_hash = self.body.secret_hash.trim().parse::<Hash>().ok();
-        let secret_hash = secret_hash.filter(|hash| *hash != token_hash(""));
-        let secret_hash = secret_hash.ok_or_else(|| {
-            ServiceError::bad_request("secret_hash must be the BLAKE3 of a secret, in 64 hexadecimal digits")
-        })?;
-        decide(&service, &caller, AccessChange::AddToken(profile, secret_hash)).await
-    }
-}
-
-impl Handler for RemoveToken {
-    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        decide(&service, &caller, AccessChange::RemoveToken(self.token)).await
     }
 }
 

@@ -44,7 +44,7 @@ const LISTS_CURRENT_WITHIN: Duration = Duration::from_secs(2);
 
 #[derive(Clone, Copy)]
 pub struct Credentials<'a> {
-    /// A session, a named token, the operators' token, or [`host_token`].
+    /// A session, a token of a program, the operators' token, or [`host_token`].
     pub token: Option<&'a str>,
     /// The request's source address, used to rate-limit failed tries.
     pub address: IpAddr,
@@ -61,7 +61,11 @@ impl Service {
     /// Authenticates the caller and checks that they have the operation's permission. It runs before the request's body
     /// is read.
     pub async fn admit(&self, credentials: Credentials<'_>, spec: Spec) -> Result<Caller, ServiceError> {
-        let (caller, error) = match self.authenticate_currently(credentials, spec.permission).await {
+        let authenticated = self.authenticate_currently(credentials, spec.permission).await;
+        if let Ok(caller) = &authenticated {
+            self.note_token_use(caller).await;
+        }
+        let (caller, error) = match authenticated {
             Ok(caller) if caller.may_call(spec) => return Ok(caller),
             Ok(caller) => (caller.clone(), denied(&caller, spec.permission)),
             // Requests without a token are not audited, because port scanners would fill the audit log.
@@ -204,7 +208,8 @@ impl Service {
         Ok(if !is_token(token, &cluster.ops_token_hash) {
             let hash = token_hash(token);
             let Some(named) = state.token(&hash) else {
-                return Ok(None);
+                let owned = state.owners_token(&hash);
+                return owned.map(|one| self.token_holder(state, one)).transpose();
             };
             require_confirmed(state, &Grant::Token(hash), &named.profile)?;
             Some(Caller::Program(named.profile.clone()))
@@ -250,6 +255,12 @@ fn denied(caller: &Caller, permission: Permission) -> ServiceError {
             "in strict mode the operators' token is only an engineer's; sign in with the role {needed}"
         ))
         .remedy(Remedy::SignIn),
+        Caller::Token(holder) if holder.is_read_only => ServiceError::forbidden(
+            "this token only reads its owner's tests, and gets no link or code; use another token, or sign in",
+        ),
+        Caller::Token(_) => ServiceError::forbidden(
+            "a token does less than its owner: it manages no access, gets no code and marks no essay; sign in for this",
+        ),
         Caller::Acting(_) if caller.trainer().is_some() => {
             ServiceError::forbidden("a trainer cannot do this; ask a manager of the programme")
         }

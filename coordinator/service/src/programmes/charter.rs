@@ -143,6 +143,8 @@ fn districts_of_trainers(service: &Service, id: ExaminerId) -> BTreeMap<Examiner
 /// Returns `None` if the caller may not know of the programme.
 fn row(state: &State, caller: &Caller, id: ExaminerId) -> Option<ProgrammeRow> {
     let duty = caller.person().and_then(|person| state.duty_in(id, person));
+    // A programme's token reads what its managers do.
+    let duty = duty.or((caller.is_owners_token() && caller.examiner() == Some(id)).then_some(Duty::Manager));
     if duty.is_none() && !caller.has(Permission::Records) {
         return None;
     }

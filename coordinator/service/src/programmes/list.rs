@@ -39,6 +39,11 @@ impl Handler for ImportList {
             import,
             chunks,
         } = plan().await??;
+        if caller.is_owners_token() {
+            service
+                .centre
+                .read(|state| check_keeps_trainers(state, programme, &chunks))?;
+        }
         // This also answers a request that is repeated after its reply was lost.
         reply.is_imported = chunks.is_empty();
         if reply.is_imported || !self.confirmed {
@@ -79,6 +84,23 @@ impl Handler for ImportList {
         reply.is_imported = true;
         Ok(reply)
     }
+}
+
+/// Refuses a token's import that would appoint a trainer. The state would refuse it too, but only after the preview.
+fn check_keeps_trainers(
+    state: &State,
+    programme: ExaminerId,
+    chunks: &[Vec<StagedMember>],
+) -> Result<(), ServiceError> {
+    let mut rows = chunks.iter().flatten();
+    let Some(row) = rows.find(|row| state.names_new_trainer(programme, row)) else {
+        return Ok(());
+    };
+    let known = row.member.group.trainer.filter(|_| row.new_trainer.is_empty());
+    let name = known.map_or(row.new_trainer.as_str(), |id| state.examiner_name(id));
+    Err(ServiceError::forbidden(format!(
+        "this file makes {name} a trainer, and a token appoints nobody; ask a manager to import it this time"
+    )))
 }
 
 fn check_is_previewed(found: &ListChanges, preview: Option<&str>) -> Result<(), ServiceError> {

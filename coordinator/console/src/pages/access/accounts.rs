@@ -4,12 +4,12 @@ use ops_api::{
     DistrictRow,
     access::{
         accounts::{
-            AccountRow, AddAccount, AddToken, CancelReset, ConfirmGrants, EditAccount, GetInvitation,
-            InvitationPart, ListAccounts, ListTokens, NewToken, Profile, ProfileEdit, RemoveAccount,
-            RemoveToken, ResetAccount,
+            AccountRow, AddAccount, CancelReset, ConfirmGrants, EditAccount, GetInvitation, InvitationPart,
+            ListAccounts, Profile, ProfileEdit, RemoveAccount, ResetAccount,
         },
         audit::{ExportAudit, ListAudit},
         token_secret,
+        tokens::{AddToken, ListTokens, NewToken},
     },
     machines::districts::ListDistricts,
 };
@@ -27,7 +27,9 @@ const ENTRIES_SHOWN: u16 = 50;
 struct List<'a> {
     cx: &'a Context,
     accounts: Vec<AccountRow>,
+    /// The board's tokens.
     tokens: Vec<AccountRow>,
+    has_owners_tokens: bool,
     districts: Vec<DistrictRow>,
     /// The blank profile with which the forms are initialised.
     profile: Profile,
@@ -122,7 +124,7 @@ async fn accounts(cx: &Context) -> Result<Vec<AccountRow>, ServiceError> {
 pub(crate) async fn list(cx: Context) -> PageResult {
     let (accounts, tokens, districts) = (
         accounts(&cx).await?,
-        cx.call(ListTokens {}).await?,
+        cx.call(ListTokens { programme: None }).await?,
         cx.call(ListDistricts {}).await?,
     );
     Reply::page(
@@ -130,7 +132,12 @@ pub(crate) async fn list(cx: Context) -> PageResult {
         &List {
             cx: &cx,
             accounts,
-            tokens,
+            has_owners_tokens: tokens.iter().any(|row| row.owned.is_some()),
+            tokens: tokens
+                .into_iter()
+                .filter(|row| row.owned.is_none())
+                .map(|row| row.account)
+                .collect(),
             districts,
             profile: profile(&Form::default())?,
         },
@@ -218,16 +225,6 @@ pub(crate) async fn add_token(cx: Context) -> PageResult {
     })
     .await?;
     Reply::fragment(&Token { secret })
-}
-
-pub(crate) async fn remove_token(cx: Context) -> PageResult {
-    Ok(Reply::decided(
-        "",
-        &cx.call(RemoveToken {
-            token: cx.form.text("token"),
-        })
-        .await?,
-    ))
 }
 
 pub(crate) async fn audit(cx: Context) -> PageResult {

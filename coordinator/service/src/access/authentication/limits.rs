@@ -39,6 +39,8 @@ pub(crate) struct Limits {
     without_code: RateLimiter<u64>,
     /// Reads of personal data that were audited within the window, keyed by a hash of the reader and what was read.
     pub(super) readings: RateLimiter<blake3::Hash>,
+    /// The numbers of the owners' tokens whose use was recorded within the window.
+    pub(crate) token_uses: RateLimiter<u64>,
     refusals: RateLimiter<(String, &'static str)>,
     refusals_left_out: Mutex<HashMap<(String, &'static str), u64>>,
     /// For each account, the last TOTP step that this coordinator accepted while there was no Raft majority. The
@@ -56,6 +58,7 @@ impl Default for Limits {
             places: RateLimiter::new(window_ms),
             without_code: RateLimiter::new(window_ms),
             readings: RateLimiter::new(window_ms),
+            token_uses: RateLimiter::new(window_ms),
             refusals: RateLimiter::new(window_ms),
             refusals_left_out: Mutex::default(),
             totp_steps: Mutex::default(),

@@ -95,6 +95,7 @@ fn details(service: &Service, state: &State, caller: &Caller, id: CandidateId) -
     let mut person = Person {
         can_renew_slip: slip_of.is_some()
             && caller.trainer().is_none()
+            && !caller.is_owners_token()
             && caller.examiner().is_none_or(|own| state.issues_slip(own, id)),
         slip_of,
         changeable: vec![Name, ExtraTime],

@@ -144,7 +144,9 @@ impl Handler for ListSlips {
             let ids = service.centre.read(|state| state.candidates_in(exam.id(), None));
             let mut slips = Vec::new();
             walk(&service, exam.id(), &ids, |state, id, one| {
-                let code = readable_code(&service, state, &caller, exam.id(), id);
+                // A code would outlive the revocation of a token that read it.
+                let code = readable_code(&service, state, &caller, exam.id(), id)
+                    .filter(|_| !caller.is_owners_token());
                 // Applicants who were imported later have their codes in a codes file.
                 if code.is_some() || (one.application.is_empty() && ids.len() <= SLIPS_MAX) {
                     let language = language_of(state, exam.id(), id).or(language);

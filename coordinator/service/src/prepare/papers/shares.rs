@@ -98,6 +98,7 @@ fn account_name(caller: &Caller) -> Option<&str> {
         | Caller::Officer(_)
         | Caller::Examiner(..)
         | Caller::Acting(_)
+        | Caller::Token(_)
         | Caller::Program(_)
         | Caller::Host => None,
     }

@@ -20,6 +20,7 @@ mod manual;
 pub mod mark;
 mod operation;
 pub mod operations;
+pub mod outline;
 mod paging;
 mod parameter;
 mod permission;

@@ -1,7 +1,7 @@
 //! Formats numbers, times and sentences for the board: Indian digit grouping, and times in the installation's zone,
 //! without seconds.
 
-use ops_api::close::differences::Attention;
+pub(crate) use ops_api::outline::Grouped;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use protocol::{
     time::Instant,
@@ -23,21 +23,6 @@ pub(crate) fn zone() -> Zone {
 pub(crate) fn parse_time(text: &str) -> Result<i64, LocalTimeError> {
     Ok(zone().parse(text)?.0)
 }
-
-pub(crate) trait Grouped: ToString {
-    /// Formats the number with Indian digit grouping, such as `12,36,000`.
-    fn grouped(&self) -> String {
-        let mut digits = self.to_string();
-        for at in (1..digits.len().saturating_sub(2)).rev().step_by(2) {
-            digits.insert(at, ',');
-        }
-        digits
-    }
-}
-
-impl Grouped for u32 {}
-impl Grouped for u64 {}
-impl Grouped for usize {}
 
 /// Formatting for a number of milliseconds, which is either a time since 1970 or a duration.
 pub(crate) trait Millis: Copy + TryInto<i64> {
@@ -109,21 +94,12 @@ pub(crate) trait Words: AsRef<str> {
     /// Returns the display label for the name of a changed field. Stored and signed records use the code's terms, so
     /// `venue` and `centre` are translated here.
     fn field_label(&self) -> String {
-        match self.as_ref() {
-            "venue" | "centre" => t("candidates.exam_centre").into(),
-            _ => self.capitalised(),
-        }
+        ops_api::outline::field_label(self.as_ref())
     }
 
     /// Capitalises the first letter. The service's messages begin in lower case.
     fn capitalised(&self) -> String {
-        let mut signs = self.as_ref().chars();
-        signs
-            .next()
-            .into_iter()
-            .flat_map(char::to_uppercase)
-            .chain(signs)
-            .collect()
+        ops_api::outline::capitalised(self.as_ref())
     }
 
     fn sentence(&self) -> String {
@@ -152,18 +128,6 @@ pub(crate) trait Words: AsRef<str> {
 }
 
 impl Words for str {}
-
-/// Returns the heading for one category (`attention`) of the changes that were made during an exam.
-pub(crate) fn attention_title(attention: impl std::borrow::Borrow<Attention>) -> crate::texts::Text {
-    match attention.borrow() {
-        Attention::AfterStart => t("differences.count_after_start"),
-        Attention::StartUnknown => t("differences.count_start_unknown"),
-        Attention::NewIdentity => t("differences.count_new_code"),
-        Attention::Exam => t("differences.count_exam"),
-        Attention::Hall => t("differences.in_halls"),
-        Attention::Routine => t("differences.routine"),
-    }
-}
 
 pub(crate) fn gigabytes(bytes: impl std::borrow::Borrow<u64>) -> String {
     format!("{:.1} GB", *bytes.borrow() as f64 / 1e9)

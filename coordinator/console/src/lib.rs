@@ -19,6 +19,7 @@ mod listeners;
 mod lookup;
 mod naming;
 mod navigation;
+mod outline;
 mod pages;
 mod reply;
 mod routes;
@@ -36,6 +37,7 @@ mod prelude {
         context::Context,
         form::Form,
         format::{Grouped, Millis, Words, zone},
+        outline::Html,
         reply::{PageResult, Reply},
         texts::{Text, t},
     };

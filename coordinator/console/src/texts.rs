@@ -3,6 +3,7 @@
 
 use std::{cell::Cell, collections::HashMap, fmt, sync::LazyLock};
 
+pub(crate) use ops_api::outline::Reader;
 use papers::plural;
 
 static TEXTS: LazyLock<HashMap<String, String>> = LazyLock::new(|| parse(include_str!("../texts/en.toml")));
@@ -15,22 +16,12 @@ static ALONE: LazyLock<HashMap<String, String>> =
 static EXAMINER: LazyLock<HashMap<String, String>> =
     LazyLock::new(|| parse(include_str!("../texts/examiner.toml")));
 
-/// Whom a request's texts are worded for.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Reader {
-    /// Staff of a board, whose acts need two officers.
-    Board,
-    /// Staff at one PC with a sole officer.
-    Alone,
-    Examiner,
-}
-
 tokio::task_local! {
     /// It is set for each request from the installation, and changed once the caller turns out to be an examiner.
     pub(crate) static READER: Cell<Reader>;
 }
 
-fn reader() -> Reader {
+pub(crate) fn reader() -> Reader {
     READER.try_with(Cell::get).unwrap_or(Reader::Board)
 }
 
@@ -79,6 +70,11 @@ pub(crate) fn t(key: &'static str) -> Text {
 }
 
 impl Text {
+    /// Wraps words that `parikshactl` shares, and that are therefore not in the console's files.
+    pub(crate) fn shared(words: &'static str) -> Self {
+        t(words)
+    }
+
     pub(crate) fn with(mut self, name: &'static str, value: impl fmt::Display) -> Self {
         self.values.push((name, value.to_string()));
         self

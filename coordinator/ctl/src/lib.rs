@@ -19,6 +19,7 @@ mod files;
 mod help;
 mod machines;
 mod mark;
+mod outline;
 mod output;
 mod prepare;
 mod programmes;

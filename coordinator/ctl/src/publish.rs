@@ -6,4 +6,3 @@ pub(crate) mod portal;
 pub(crate) mod publications;
 pub(crate) mod reports;
 pub(crate) mod results;
-pub(crate) mod scale;

@@ -128,9 +128,14 @@ pub(super) fn shown(ms: i64) -> String {
     formatted(ms, "%d %b %Y %H:%M:%S %Z")
 }
 
-/// Formats a time of day.
-pub(super) fn clock(ms: i64) -> String {
-    formatted(ms, "%H:%M:%S")
+/// Formats a time, without its date and zone if they are those of `other`.
+pub(super) fn near(ms: i64, other: Option<i64>) -> String {
+    let day = |ms| formatted(ms, "%F %z");
+    if other.map(day) == Some(day(ms)) {
+        formatted(ms, "%H:%M:%S")
+    } else {
+        shown(ms)
+    }
 }
 
 fn formatted(ms: i64, format: &str) -> String {

@@ -1,7 +1,6 @@
 //! `parikshactl approval` lists, shows, approves and rejects the requests that wait for a second officer.
 
 mod awaited;
-mod previews;
 
 use std::path::PathBuf;
 
@@ -14,13 +13,14 @@ use ops_api::access::approvals::{
 pub(crate) use self::awaited::show_if_first;
 use super::{
     accounts,
-    approver::{Approved, Approver, View},
+    approver::{Approved, Approver},
 };
 use crate::{
     client::Client,
     close::closings,
     dry_run,
     failure::Failure,
+    outline,
     output::{Output, table},
     prepare::{release::summary, sittings},
     publish::publications,
@@ -72,10 +72,10 @@ pub(crate) async fn run(command: ApprovalCommand, client: &Client, output: &Outp
             let pending = Approver::new(client, output)
                 .fetch(GetRequest { request })
                 .await?;
-            let preview = pending.act_preview();
+            let preview = pending.act_preview().as_ref().map_or_default(outline::act);
             output.show(&pending, |pending| {
                 let mut lines = vec![heading(pending)];
-                lines.extend(preview.as_ref().map(View::text));
+                lines.extend(outline::lines(&preview));
                 lines.extend(
                     pending
                         .warning
@@ -84,9 +84,7 @@ pub(crate) async fn run(command: ApprovalCommand, client: &Client, output: &Outp
                 );
                 lines.join("\n")
             })?;
-            if let Some(preview) = preview {
-                preview.warn(output);
-            }
+            outline::warn_script(&preview, output);
             Ok(())
         }
         ApprovalCommand::Approve {

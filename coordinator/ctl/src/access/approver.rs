@@ -4,16 +4,7 @@ use ops_api::{Decided, Operation, access::approvals::ActPreview, close::closings
 use serde::{Serialize, de::DeserializeOwned};
 
 use super::fresh_code;
-use crate::{client::Client, failure::Failure, output::Output};
-
-/// Renders a preview. It is a trait to avoid a cycle: its implementation, in [`crate::access::approvals`], uses the
-/// commands that use this module.
-pub(crate) trait View {
-    fn text(&self) -> String;
-
-    /// Prints the warnings that must also appear in a script's log.
-    fn warn(&self, output: &Output);
-}
+use crate::{client::Client, failure::Failure, outline, output::Output};
 
 /// An approval as `--json` prints it.
 #[derive(Serialize)]
@@ -66,8 +57,9 @@ impl<'a> Approver<'a> {
         let shown: ActPreview = preview.clone().into();
         if self.is_dry_run {
             self.output.note("this was a dry run: nothing was approved");
-            self.output.show(&shown, View::text)?;
-            shown.warn(self.output);
+            let words = outline::act(&shown);
+            self.output.show(&shown, |_| outline::text(&words))?;
+            outline::warn_script(&words, self.output);
             return Ok(None);
         }
         self.show(&shown)?;
@@ -91,8 +83,7 @@ impl<'a> Approver<'a> {
 
     /// Shows a preview. Fails if it says that the action is not possible now.
     pub(crate) fn show(&self, preview: &ActPreview) -> Result<(), Failure> {
-        self.output.note(&preview.text());
-        preview.warn(self.output);
+        outline::note(&outline::act(preview), self.output);
         preview
             .obstacle()
             .map_or(Ok(()), |why| Err(Failure::conflict(why)))

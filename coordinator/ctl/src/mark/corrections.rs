@@ -7,7 +7,6 @@ use clap::Args;
 use ops_api::mark::corrections::{
     ChooseKey, Disagreements, GetCorrectionProgress, KeyChoice, KeyInUse, ListDisagreements, PreviewKeyChoice,
 };
-use ops_api::{ReachedTest, TestEffect};
 use papers::plural::counted;
 use protocol::{ids::ItemNo, wording::first_few};
 
@@ -156,22 +155,4 @@ fn key_in_use(one: &KeyInUse) -> String {
     let banks = one.banks.iter().map(|title| format!("the bank {title}"));
     let places = first_few(one.tests.iter().cloned().chain(banks), NAMED_MAX);
     printable(&format!("  {}:{}  {}, in {places}", one.paper, one.item, one.key))
-}
-
-/// Describes what a correction does in another test.
-pub(super) fn reached(test: &ReachedTest) -> String {
-    let effect = match (test.effect, test.gain_and_lose) {
-        (TestEffect::Unfit, _) => {
-            "cannot get it, because the words or options differ; correct the key there".into()
-        }
-        (TestEffect::Changes, Some((gain, lose))) => format!("its marks follow: {gain} gain, {lose} lose"),
-        (TestEffect::Changes, None) => "its marks follow".into(),
-        (TestEffect::Planned, _) => "gets it when it closes".into(),
-        (TestEffect::Same, _) => "has this key already".into(),
-        (TestEffect::LeftOut, _) => "is left out".to_owned(),
-    };
-    let round = test
-        .tests_in_round
-        .map_or_default(|count| format!("{} of round ", counted(count, "test", "tests")));
-    format!("also {round}{} ({}): {effect}", test.name, printable(&test.title))
 }

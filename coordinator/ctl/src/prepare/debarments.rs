@@ -10,7 +10,6 @@ use ops_api::{
         ImportDebarments, Lifting, ListDebarments, PreviewDebarment, PreviewDebarmentFile,
     },
 };
-use papers::plural::counted;
 use protocol::{ids::CandidateId, wording::and_more};
 
 use crate::{
@@ -22,7 +21,6 @@ use crate::{
     prepare::{exams::download, import_flags::ColumnFlags, release::summary},
 };
 
-const PREVIEWED_MAX: usize = 50;
 const HEADER: [&str; 8] = [
     "entry",
     "number",
@@ -208,29 +206,6 @@ impl ApprovalFlags {
         let (decided, preview) = (approver.approve(act).await?, Some(preview));
         output.show(&Approved { decided, preview }, |one| summary(&one.decided))
     }
-}
-
-pub(crate) fn preview(preview: &DebarmentPreview) -> String {
-    let verb = if preview.is_lifting {
-        "lifts the debarment of"
-    } else {
-        "debars"
-    };
-    let mut lines = vec![format!(
-        "this {verb} {}",
-        counted(preview.people.len(), "person", "people")
-    )];
-    if !preview.people.is_empty() {
-        lines.push(table(
-            &HEADER[1..],
-            preview.people.iter().take(PREVIEWED_MAX).map(cells),
-        ));
-    }
-    if let more @ 1.. = preview.people.len().saturating_sub(PREVIEWED_MAX) {
-        lines.push(format!("{} (--json lists all)", and_more(more)));
-    }
-    lines.extend(preview.warnings.iter().cloned());
-    lines.join("\n")
 }
 
 fn list(found: &DebarmentList) -> String {

@@ -4,32 +4,15 @@
 use std::collections::BTreeSet;
 
 use lists::application_file::Summary;
-use ops_api::prepare::namesakes::{OtherExam, PeopleToCheck};
+use ops_api::prepare::namesakes::OtherExam;
 use papers::plural::counted;
-use protocol::wording::{and_more, first_few};
+use protocol::wording::and_more;
 
 use crate::output::{Output, printable};
 
 /// At most this many people are listed. A state-wide list has hundreds who applied twice, which would push everything
 /// else off the screen.
 const SHOWN_MAX: usize = 20;
-
-pub(crate) fn to_check(found: &PeopleToCheck) -> Vec<String> {
-    let sanctioned = found.sanctioned.iter().map(|one| {
-        printable(&format!(
-            "CHECK: {}: {}",
-            first_few(&one.candidates, one.candidates.len()),
-            one.what
-        ))
-    });
-    let twice = found.applied_twice.iter().map(|ids| {
-        format!(
-            "CHECK: {}: same name and date of birth; they may have applied twice",
-            first_few(ids, SHOWN_MAX)
-        )
-    });
-    sanctioned.chain(shortened(twice)).collect()
-}
 
 /// Warns about imported applicants who match a sanctioned person or seem to have applied twice. Matches with a sanction
 /// are always listed in full.
@@ -56,35 +39,6 @@ fn shortened(lines: impl ExactSizeIterator<Item = String>) -> impl Iterator<Item
     lines
         .take(SHOWN_MAX)
         .chain((more > 0).then(|| format!("{} (--json and the console list all)", and_more(more))))
-}
-
-/// Lists the other exams that have the same candidates, or their namesakes. Each line starts with a line break, so the
-/// text can be appended to a preview.
-pub(crate) fn other_exams(all: &[OtherExam]) -> String {
-    let mut lines = vec![String::new()];
-    for other in all {
-        let exam = &other.exam;
-        if !other.candidates.is_empty() {
-            let state = if other.is_included {
-                "is included".to_owned()
-            } else {
-                format!("is NOT included; --also {exam} includes it")
-            };
-            let when = if other.is_immediate {
-                ". It is open, so the details change there at once"
-            } else {
-                ""
-            };
-            lines.push(format!(
-                "exam {exam} has {} too, and {state}{when}",
-                first_few(&other.candidates, SHOWN_MAX)
-            ));
-        }
-        if !other.namesakes.is_empty() {
-            lines.push(format!("exam {exam} has the same name and date of birth under {}; check whether that is the same person", first_few(&other.namesakes, SHOWN_MAX)));
-        }
-    }
-    lines.join("\n")
 }
 
 /// Asks at the terminal whether the order or exception should also apply to each of the candidates' other exams, and

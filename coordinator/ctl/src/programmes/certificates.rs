@@ -3,10 +3,13 @@
 use std::path::PathBuf;
 
 use ops_api::programmes::certificates::{
-    CertificateRule, CertificateRulePreview, CertificateWithdrawal, Certificates, ExportCertificates,
-    GetCertificates, PreviewCertificateRule, RoundCondition, SetCertificateRule, WithdrawCertificates,
+    CertificateRule, CertificateWithdrawal, Certificates, ExportCertificates, GetCertificates,
+    PreviewCertificateRule, RoundCondition, SetCertificateRule, WithdrawCertificates,
 };
-use papers::plural::counted;
+use ops_api::{
+    outline::programmes::{completed, conditions},
+    words,
+};
 use protocol::ids::CandidateId;
 
 use crate::{
@@ -14,7 +17,8 @@ use crate::{
     client::Client,
     failure::Failure,
     mark::marks,
-    output::{Output, printable, table},
+    outline,
+    output::{Output, table},
     prepare::release::summary,
 };
 
@@ -133,46 +137,6 @@ pub(crate) async fn run(
     }
 }
 
-fn in_words(rule: &CertificateRule) -> String {
-    let each = rule
-        .conditions
-        .iter()
-        .map(|RoundCondition { round, percent }| match percent {
-            Some(percent) => format!("has at least {percent} % in round {round}"),
-            None => format!("sat round {round}"),
-        });
-    let (hours, all) = (
-        counted(rule.hours, "hour", "hours"),
-        each.collect::<Vec<_>>().join(", and "),
-    );
-    printable(&format!("“{}”, {hours}, for everybody who {all}.", rule.title))
-}
-
-pub(crate) fn preview(preview: &CertificateRulePreview) -> String {
-    let mut lines = vec![
-        printable(&format!(
-            "Certificate of completion of {}:",
-            preview.programme_title
-        )),
-        in_words(&preview.rule),
-    ];
-    lines.extend(
-        preview
-            .before
-            .iter()
-            .map(|rule| format!("Until now: {}", in_words(rule))),
-    );
-    lines.push(format!("People who get one at once: {}.", preview.gaining));
-    if preview.losing > 0 {
-        lines.push(format!(
-            "Holders who would not meet it: {}. Their certificates stay valid until a manager withdraws them.",
-            preview.losing
-        ));
-    }
-    lines.push("Once a certificate is issued, its title and hours cannot change.".into());
-    lines.join("\n")
-}
-
 fn overview(all: &Certificates) -> String {
     let Some(rule) = &all.rule else {
         return "There is no rule. Officers set one with: parikshactl programme certificates rule".into();
@@ -186,7 +150,7 @@ fn overview(all: &Certificates) -> String {
         [name.to_owned()].into_iter().chain(counts).collect()
     });
     let mut parts = vec![
-        in_words(rule),
+        outline::line(&words![completed(rule), ", for everybody who", conditions(rule)]),
         table(&["district", "people", "valid", "withdrawn"], rows),
     ];
     parts.extend((!all.is_current).then(|| "New marks are being checked.".to_owned()));

@@ -5,7 +5,6 @@ mod adjustments;
 mod arguments;
 mod list;
 mod screen;
-mod shifts;
 pub(crate) mod view;
 
 use std::path::Path;

@@ -4,25 +4,15 @@
 //! The second officer's page renders its preview with the same [`show`], so the two cannot differ.
 
 use ops_api::{
-    Decided, TestEffect, access::approvals::ActPreview, close::closings::Confirmation,
+    Decided,
+    access::approvals::ActPreview,
+    close::closings::Confirmation,
+    outline::{self, Audience},
     prepare::sittings::ListSittings,
 };
 use service::Handler;
 
-use crate::{
-    naming::{self, Named},
-    pages::labels,
-    prelude::*,
-    reply::render,
-};
-
-#[derive(Template)]
-#[template(path = "access/requests/preview.html")]
-struct Effects<'a> {
-    cx: &'a Context,
-    exam_name: &'a str,
-    act: &'a ActPreview,
-}
+use crate::{pages::labels, prelude::*, reply::render, texts};
 
 pub(crate) struct Shown {
     pub(crate) preview: ActPreview,
@@ -71,11 +61,15 @@ pub(crate) async fn show(
             labels::relabel(&mut effect.title, effect.sitting.0, &sittings);
         }
     }
-    let html = render(&Effects {
-        cx,
-        exam_name,
-        act: &preview,
-    })?;
+    let ticked = cx.form.all("also");
+    let audience = Audience {
+        reader: texts::reader(),
+        exam: exam_name,
+        now: cx.now(),
+        // The second officer's address names the request, and that officer cannot change it.
+        ticked: (!cx.form.has("request")).then_some(ticked.as_slice()),
+    };
+    let html = outline::act(&preview, audience).html();
     Ok(Shown { preview, html })
 }
 
@@ -83,10 +77,4 @@ pub(crate) fn confirmation(form: &Form) -> Confirmation {
     Confirmation {
         code: form.has("code").then(|| form.secret("code")),
     }
-}
-
-/// Formats a hash in groups of eight digits, so that two people can compare it aloud.
-pub(crate) fn in_groups(hash: &str) -> String {
-    let groups: Vec<_> = hash.as_bytes().chunks(8).map(String::from_utf8_lossy).collect();
-    groups.join(" ")
 }

@@ -10,6 +10,7 @@ use ops_api::{
         AdoptSittings, Adoption, CloseExam, EditionRow, EditionStage, ExportClosing, ListEditions,
         PreviewClosing,
     },
+    outline::in_groups,
     prepare::exams::{ExamRow, ExamStep},
 };
 use protocol::ids::SittingId;
@@ -17,7 +18,7 @@ use protocol::ids::SittingId;
 use crate::{
     form::unreadable,
     pages::{
-        access::approval_steps::{self, confirmation, in_groups},
+        access::approval_steps::{self, confirmation},
         prepare::exams,
     },
     prelude::*,

@@ -2,6 +2,7 @@
 
 use ops_api::{
     close::closings::{ExportClosing, ListEditions},
+    outline::in_groups,
     prepare::exams::ExamRow,
     publish::{
         portal::PortalRow,
@@ -22,7 +23,7 @@ use crate::{
     form::unreadable,
     naming::Named,
     pages::{
-        access::approval_steps::{self, confirmation, in_groups},
+        access::approval_steps::{self, confirmation},
         prepare::exams::has_closing,
     },
     prelude::*,

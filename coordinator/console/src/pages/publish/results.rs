@@ -19,7 +19,7 @@ use ops_api::{
 
 use crate::{
     chart::{self, Segment},
-    naming::{self, Named},
+    naming::Named,
     pages::prepare::exams::{self, has_closing},
     prelude::*,
 };

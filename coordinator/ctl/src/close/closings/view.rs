@@ -1,156 +1,16 @@
-//! Formats closings, exceptions and their previews as text.
+//! Formats closings and exceptions as text.
 
 use ops_api::{
     NamedCandidates,
-    close::closings::{
-        Arrivals, AttemptArrival, ClosingPreview, EditionRow, EditionStage, ExceptionPreview, MissingNode,
-    },
+    close::closings::{Arrivals, AttemptArrival, EditionRow, EditionStage},
 };
 use papers::plural::{counted, form};
-use protocol::wording::and_more;
 
 use super::folder::{Verified, VerifiedEdition};
 use crate::{
     output::{printable, table},
     times,
 };
-
-/// When an exception changes very many sheets, such as a whole district's, only this many are shown besides the unusual
-/// ones. `--json` prints more.
-const SHOWN_MAX: usize = 50;
-
-pub(crate) fn closing(preview: &ClosingPreview) -> String {
-    let mut lines = Vec::from_iter((!preview.sittings.is_empty()).then(|| {
-        format!(
-            "the closing covers sittings {}: {} registered, {}",
-            joined(&preview.sittings, ", "),
-            preview.registered,
-            counted(preview.attempts, "attempt", "attempts")
-        )
-    }));
-    let findings: [(&str, &NamedCandidates, &str); 4] = [
-        ("not handed in", &preview.open, "Their answers so far count"),
-        (
-            "began a sitting that was cancelled or annulled",
-            &preview.cancelled,
-            "Those answers do not count",
-        ),
-        (
-            "two answers to one question",
-            &preview.disputed,
-            "The sheets keep both answers, and which counts is decided later",
-        ),
-        (
-            "answers after the end",
-            &preview.late,
-            "Those count only by an exception",
-        ),
-    ];
-    let found = findings.into_iter().filter(|(_, who, _)| who.count > 0);
-    lines.extend(found.map(|(what, who, then)| format!("{what}: {who}. {then}")));
-    if preview.outstanding.is_empty() {
-        lines.extend(preview.nodes.iter().map(missing_node));
-    } else {
-        lines.extend(
-            preview
-                .outstanding
-                .iter()
-                .map(|site| printable(&format!("WARNING: {site}"))),
-        );
-        lines.push(
-            "the closing signs this list. Whoever has no attempt there is `not-received`, and not absent"
-                .to_owned(),
-        );
-    }
-    if !preview.nodes.is_empty() {
-        lines.push("what these exam servers deliver after the closing counts only by an exception, so wait for them if you can".to_owned());
-    }
-    lines.extend(
-        preview
-            .irregularities
-            .iter()
-            .map(|text| format!("IRREGULAR: {text}")),
-    );
-    if lines.len() == 1 {
-        lines.push("everybody who began has handed in, and every exam server has delivered".to_owned());
-    }
-    lines.extend(preview.scale.iter().flat_map(crate::publish::scale::lines));
-    lines.extend(crate::prepare::namesakes::to_check(&preview.people));
-    lines.extend(super::differences::lines(&preview.differences));
-    lines.extend(signs_differently(&preview.signs_differently));
-    lines.extend(
-        preview.cases.iter().map(|text| {
-            format!("{text}: `parikshactl case list`. Results can be withheld after the closing")
-        }),
-    );
-    lines.extend(
-        preview
-            .refusal
-            .iter()
-            .map(|why| format!("NOT POSSIBLE NOW: {why}")),
-    );
-    lines.join("\n")
-}
-
-fn signs_differently(changes: &[String]) -> impl Iterator<Item = String> {
-    changes
-        .iter()
-        .map(|text| format!("CHANGED SINCE THE LAST EDITION: {}", printable(text)))
-}
-
-fn missing_node(one: &MissingNode) -> String {
-    let what = match (one.is_heard, one.undelivered) {
-        (true, count) => format!(
-            "has {} that the main server lacks",
-            counted(count, "record", "records")
-        ),
-        (false, 0) => "is not heard, and may hold more answers".to_owned(),
-        (false, count) => format!(
-            "is not heard, and has at least {} that the main server lacks",
-            counted(count, "record", "records")
-        ),
-    };
-    format!("WARNING: exam server {} in {} {what}", one.node, one.district)
-}
-
-pub(crate) fn exception(preview: &ExceptionPreview) -> String {
-    let mut lines = vec![format!(
-        "admitting {} changes {}",
-        preview.what,
-        counted(preview.changed, "answer sheet", "answer sheets")
-    )];
-    lines.extend(signs_differently(&preview.signs_differently));
-    if preview.differences.count > 0 {
-        lines.extend(super::differences::lines(&preview.differences));
-        lines.push("the sheets:".into());
-    }
-    // A change of details covers at most 500 candidates, and an officer must see every name that changes, so show all
-    // sheets up to that number.
-    let shown = if preview.changed > 500 {
-        preview.unusual + SHOWN_MAX
-    } else {
-        preview.sheets.len()
-    };
-    lines.extend(preview.sheets.iter().take(shown).enumerate().map(|(place, one)| {
-        format!(
-            "  {}{} {}: {}",
-            if place < preview.unusual { "UNUSUAL: " } else { "" },
-            one.candidate,
-            printable(&one.name),
-            printable(&one.changes.join("; "))
-        )
-    }));
-    if let more @ 1.. = preview.changed.saturating_sub(shown as u64) {
-        lines.push(format!("  {} (--json lists the first 1,000)", and_more(more)));
-    }
-    lines.extend(
-        preview
-            .result
-            .as_ref()
-            .map(crate::publish::results::view::difference),
-    );
-    lines.join("\n")
-}
 
 pub(super) fn editions(rows: &[EditionRow]) -> String {
     let cells = |row: &EditionRow| {

@@ -1,12 +1,16 @@
 //! Formats exams and seat allotments as text.
 
-use ops_api::prepare::{
-    allotment::Allotment,
-    exams::{ExamDetail, ExamRow, ExamStep, SebFile, VenueFill},
+use ops_api::{
+    outline::{people::to_check, results::scale},
+    prepare::{
+        allotment::Allotment,
+        exams::{ExamDetail, ExamRow, ExamStep, SebFile, VenueFill},
+    },
 };
 use papers::plural::counted;
 
 use crate::{
+    outline,
     output::{printable, table},
     prepare::sittings,
     times,
@@ -127,14 +131,14 @@ pub(super) fn detail(detail: &ExamDetail, blockers: &[String]) -> String {
     lines.extend((!exam.sittings.is_empty()).then(|| sittings::view::list(&exam.sittings)));
     lines.extend((!detail.venues.is_empty()).then(|| venues(&detail.venues)));
     lines.extend(draws(detail));
-    lines.extend(detail.scale.iter().flat_map(crate::publish::scale::lines));
+    lines.extend(outline::lines(&detail.scale.as_ref().map_or_default(scale)));
     lines.extend(
         detail
             .problems
             .iter()
             .map(|problem| format!("PROBLEM: {}: {}", problem.candidates, problem.what)),
     );
-    lines.extend(crate::prepare::namesakes::to_check(&detail.people));
+    lines.extend(outline::lines(&to_check(&detail.people)));
     lines.extend(
         blockers
             .iter()

@@ -1,15 +1,16 @@
-//! Formats sittings, previews of their changes, and the codes that convey a change by telephone.
+//! Formats sittings and the codes that convey a change by telephone.
 
 use std::collections::BTreeMap;
 
 use ops_api::{
     SittingRow,
-    exam_day::amendments::{AmendmentPreview, DistrictState, SittingDetail, SittingNoticeRow, TelephoneCode},
+    exam_day::amendments::{SittingDetail, SittingNoticeRow, TelephoneCode},
+    outline::{Outline, sittings::places},
     prepare::sittings::DistrictTerms,
 };
 use protocol::{ids::CandidateId, wording::and_more};
 
-use crate::{output::table, times};
+use crate::{outline, output::table, times};
 
 const MS_PER_MINUTE: u32 = 60_000;
 
@@ -71,7 +72,13 @@ pub(super) fn detail(detail: &SittingDetail) -> String {
     } else if row.withdrawn {
         lines.push(format!("paper {} is withdrawn", row.paper));
     }
-    lines.push(districts(detail.districts.iter().chain(&detail.venues)));
+    let (header, all) = (
+        "Where|Not begun|Sitting|Handed in|When",
+        detail.districts.iter().chain(&detail.venues),
+    );
+    lines.push(outline::text(&Outline::new(|out| {
+        places(out, header, all, times::now_ms())
+    })));
     lines.extend(
         detail
             .outstanding
@@ -90,31 +97,6 @@ pub(super) fn detail(detail: &SittingDetail) -> String {
         lines.push(table(&["changed", "by", "what", "reason"], rows));
     }
     lines.extend(detail.notices.iter().map(notice));
-    lines.join("\n")
-}
-
-pub(crate) fn preview(preview: &AmendmentPreview) -> String {
-    if preview.changes_nothing() {
-        return format!(
-            "{}: nothing would change. Times count in all and never shrink, and a notice is sent once",
-            preview.what
-        );
-    }
-    let mut lines = vec![format!("After {}:", preview.what), districts(preview.places())];
-    lines.extend((!preview.named.is_empty()).then(|| format!("candidates: {}", some_of(&preview.named))));
-    lines.extend(preview.releases.iter().map(|(paper, at)| match at {
-        Some(at) => format!("paper {paper} is released at {}", times::shown(*at)),
-        None => format!("paper {paper} is no longer scheduled, and stays sealed"),
-    }));
-    lines.extend(
-        preview
-            .warnings
-            .iter()
-            .map(|warning| format!("WARNING: {}", warning.text)),
-    );
-    lines.extend(preview.annul_in.iter().map(|exam| {
-format!("to annul the first attempts: parikshactl exam annul {exam} --sitting {} --reason TEXT, with --venue NAME or --file NUMBERS.csv", preview.sitting)
-}));
     lines.join("\n")
 }
 
@@ -138,41 +120,6 @@ pub(super) fn codes(codes: &[TelephoneCode]) -> String {
         codes.iter().map(cells),
     );
     format!("{table}\nEach enters its codes at one of its exam servers: pariksha-node sitting code CODE")
-}
-
-fn districts<'a>(rows: impl Iterator<Item = &'a DistrictState>) -> String {
-    let cells = |row: &DistrictState| {
-        let (terms, counts) = (&row.terms, row.counts);
-        let mut deadlines: Vec<String> = [row.first_deadline, row.last_deadline]
-            .into_iter()
-            .flatten()
-            .map(times::clock)
-            .collect();
-        deadlines.dedup();
-        let mut cells = vec![
-            terms.place(),
-            times::shown(terms.opens),
-            times::clock(terms.closes),
-            terms.paper.clone(),
-        ];
-        cells.extend([counts.not_begun, counts.open, counts.handed_in].map(|count| count.to_string()));
-        cells.extend([deadlines.join(" to "), changes(terms).join("\n")]);
-        cells
-    };
-    table(
-        &[
-            "district",
-            "opens",
-            "ends",
-            "paper",
-            "not begun",
-            "sitting",
-            "handed in",
-            "deadlines",
-            "changes",
-        ],
-        rows.map(cells),
-    )
 }
 
 fn remarks(row: &SittingRow) -> String {

@@ -1,31 +1,10 @@
-//! Formats publications, their previews and the verifier's report as text.
+//! Formats publications and the verifier's report as text.
 
-use ops_api::publish::publications::{PublicationPreview, PublicationRow};
+use ops_api::publish::publications::PublicationRow;
 use protocol::wording::and_more;
 use results::verify::{Candidate, Report};
 
 use crate::{output::printable, publish::results::view as result, times};
-
-pub(crate) fn preview(preview: &PublicationPreview) -> String {
-    let mut lines = vec![format!("publication {}: {}", preview.number, preview.stage)];
-    lines.extend(note(&preview.note));
-    lines.extend(preview.root.iter().map(|root| format!("root: {root}")));
-    if preview.stage.has_results() {
-        lines.push(result::summary(&preview.summary));
-        lines.push(match preview.compared_with {
-            Some(number) => format!(
-                "compared with publication {number}:\n{}",
-                result::difference(&preview.difference)
-            ),
-            None => "no result was published before".to_owned(),
-        });
-    } else {
-        lines.push("it has the answer keys and the sheets, and declares no result".to_owned());
-    }
-    lines.extend(section("newly listed:", &preview.changes));
-    lines.extend(result::findings(&preview.summary));
-    lines.join("\n")
-}
 
 pub(super) fn publications(rows: &[PublicationRow]) -> String {
     if rows.is_empty() {

@@ -1,26 +1,21 @@
-//! Formats results, rules, orders and their previews as text.
+//! Formats results, rules and orders as text.
 
 use std::collections::BTreeMap;
 
-use ops_api::publish::results::{
-    AdjustmentPreview, Counts, ExplainedQuestion, Explanation, NamedInOrder, OrderPreview, OrderRow, OutOf,
-    PassMark, ResultDifference, RulesPreview, RulesRow, StatusChange, Summary,
+use ops_api::{
+    outline::{Outline, results as wording},
+    publish::results::{Counts, ExplainedQuestion, Explanation, OrderRow, RulesRow, Summary},
 };
-use protocol::wording::and_more;
-use results::listed::{all_of, some_of};
+use results::listed::some_of;
 
 use crate::{
+    outline,
     output::{printable, table},
     times,
 };
 
-/// At most this many people are listed in a preview. `--json` prints more.
-const SHOWN_MAX: usize = 50;
-
 /// A question or an answer is truncated to this length in a table.
 const CELL_CHARS_MAX: usize = 40;
-
-const NO_MARKS_YET: &str = "the exam is open, so no marks are shown; the order counts once it is closed";
 
 /// Formats the latest rules as TOML, so that the output can be edited and passed back to `exam rules`.
 pub(super) fn rules(all: &[RulesRow]) -> String {
@@ -34,86 +29,6 @@ pub(super) fn rules(all: &[RulesRow]) -> String {
         times::shown(last.at),
         last.rules.to_toml()
     )
-}
-
-pub(crate) fn rules_preview(preview: &RulesPreview) -> String {
-    let mut lines = vec![
-        format!("until now: {}", printable(&preview.before)),
-        format!("new: {}", printable(&preview.after)),
-    ];
-    if preview.is_closed {
-        lines.extend([summary(&preview.summary), difference(&preview.difference)]);
-    } else {
-        lines.push("the exam is open, so there are no marks to count yet".to_owned());
-        lines.extend(preview.scale.iter().flat_map(crate::publish::scale::lines));
-    }
-    lines.extend(findings(&preview.summary));
-    lines.join("\n")
-}
-
-pub(crate) fn order_preview(preview: &OrderPreview) -> String {
-    let unchanged = match preview.unchanged {
-        0 => String::new(),
-        count => format!(", and changes nothing for {count} of them"),
-    };
-    let lifted = preview.lifted.iter().map(|one| {
-        printable(&format!(
-            "LIFTS THE DISQUALIFICATION of {} {}: {}",
-            one.candidate, one.name, one.reason
-        ))
-    });
-    let mut lines: Vec<_> = lifted.collect();
-    lines.push(format!("the {} names {}{unchanged}", preview.kind, preview.named));
-    lines.extend(preview.cases.iter().map(|one| {
-        let effect = match (one.is_decided, one.was_open) {
-            (true, _) => "is decided for as long as this order stands",
-            (false, true) => "stays open",
-            (false, false) => "is open again; `parikshactl case decide` ends it",
-        };
-        format!(
-            "case {} ({}) of {} {effect}",
-            one.id,
-            one.kind,
-            all_of(one.candidates.iter())
-        )
-    }));
-    if preview.is_open {
-        lines.extend([people(&preview.people, preview.named), NO_MARKS_YET.to_owned()]);
-    } else {
-        lines.push(difference(&preview.difference));
-    }
-    lines.join("\n")
-}
-
-pub(crate) fn adjustment_preview(preview: &AdjustmentPreview) -> String {
-    let whom = papers::plural::counted(preview.named, "candidate", "candidates");
-    let lines = [
-        printable(&format!("{}, for {whom}", preview.what)),
-        people(&preview.people, preview.named),
-        preview
-            .difference
-            .as_ref()
-            .map_or_else(|| NO_MARKS_YET.to_owned(), difference),
-    ];
-    lines.join("\n")
-}
-
-/// Lists the first few of the `count` people whom an order names.
-fn people(all: &[NamedInOrder], count: u32) -> String {
-    let line = |one: &NamedInOrder| {
-        let award = one.award.map(|marks| format!(": award of {marks}"));
-        printable(&format!(
-            "  {} {}{}",
-            one.candidate,
-            one.name,
-            award.unwrap_or_default()
-        ))
-    };
-    let mut lines: Vec<_> = all.iter().take(SHOWN_MAX).map(line).collect();
-    if let more @ 1.. = (count as usize).saturating_sub(lines.len()) {
-        lines.push(format!("  and {more} more"));
-    }
-    lines.join("\n")
 }
 
 pub(super) fn orders(rows: &[OrderRow]) -> String {
@@ -151,41 +66,13 @@ pub(crate) fn counts(counts: &Counts) -> String {
     each.join(", ")
 }
 
-/// Formats the counts, the pass marks, and how the papers are normalised.
-pub(crate) fn summary(summary: &Summary) -> String {
-    let mut lines = vec![format!(
-        "{} registered: {}",
-        summary.counts.values().sum::<u32>(),
-        counts(&summary.counts)
-    )];
-    lines.extend(summary.awards_in_words());
-    if !summary.pass_marks.is_empty() {
-        let cells = |one: &PassMark| {
-            let needed = OutOf {
-                total: one.needed,
-                max: one.max,
-            };
-            vec![
-                printable(&one.group),
-                one.pass.to_string(),
-                needed.to_string(),
-                one.candidates.to_string(),
-                one.reached.to_string(),
-            ]
-        };
-        lines.push(table(
-            &[
-                "rule for",
-                "pass",
-                "needs",
-                "ranked",
-                "reach it, including the withheld",
-            ],
-            summary.pass_marks.iter().map(cells),
-        ));
-    }
-    lines.extend(super::shifts::lines(summary));
-    lines.join("\n")
+/// Formats the counts, the pass marks, how the papers are normalised, and what blocks a publication.
+fn summary(summary: &Summary) -> String {
+    outline::text(&Outline::new(|out| {
+        wording::counts(out, summary);
+        out.add(wording::marks(summary, ""));
+        out.add(wording::findings(summary, "", ""));
+    }))
 }
 
 pub(super) fn summary_by_venue(all: &Summary) -> String {
@@ -196,11 +83,7 @@ pub(super) fn summary_by_venue(all: &Summary) -> String {
         .map(|name| if name == "venue" { "exam centre" } else { name })
         .collect();
     let rows = by_venue::rows(all).map(|cells| cells.iter().map(|cell| printable(cell)).collect());
-    let lines: Vec<_> = [table(&header, rows), summary(all)]
-        .into_iter()
-        .chain(findings(all))
-        .collect();
-    lines.join("\n")
+    format!("{}\n{}", table(&header, rows), summary(all))
 }
 
 pub(super) fn summary_by_group(all: &Summary) -> String {
@@ -237,82 +120,7 @@ pub(super) fn summary_by_group(all: &Summary) -> String {
         .into_iter()
         .filter(|(_, groups)| groups.len() > 1)
         .map(|(what, groups)| by(what, groups));
-    tables
-        .chain([summary(all)])
-        .chain(findings(all))
-        .collect::<Vec<_>>()
-        .join("\n")
-}
-
-/// Returns the summary's warnings, and what blocks publication. Print them last, where a person looks before
-/// confirming.
-pub(crate) fn findings(summary: &Summary) -> impl Iterator<Item = String> {
-    let warnings = summary
-        .warnings
-        .iter()
-        .map(|text| format!("WARNING: {}", printable(text)));
-    warnings.chain(
-        summary
-            .blockers
-            .iter()
-            .map(|text| format!("BLOCKS PUBLISHING: {}", printable(text))),
-    )
-}
-
-pub(crate) fn difference(difference: &ResultDifference) -> String {
-    if difference.other_status == 0 && difference.other_marks == 0 {
-        return "nobody's status or marks change".to_owned();
-    }
-    let mut lines = vec![
-        format!("before: {}", counts(&difference.before)),
-        format!(
-            "{} get another status: {} qualify now, and {} no longer do. {} get other marks",
-            difference.other_status,
-            difference.now_qualified,
-            difference.no_longer_qualified,
-            difference.other_marks
-        ),
-    ];
-    lines.extend(lost_certificates(difference.lost_certificates.into()));
-    if let count @ 1.. = difference.changed_certificates {
-        lines.push(format!(
-            "certificates that get other marks, and must be printed again: {count}"
-        ));
-    }
-    lines.extend(difference.bystanders.map(|count| match count {
-        0 => "nobody whom it does not name gets other marks or another status".to_owned(),
-        count => format!("WARNING: it changes the marks or the status of {count} whom it does not name"),
-    }));
-    let shown = &difference.candidates[..difference.candidates.len().min(SHOWN_MAX)];
-    lines.extend(shown.iter().map(status_change));
-    if let more @ 1.. = (difference.other_status as usize).saturating_sub(shown.len()) {
-        lines.push(format!("  {} (--json lists the first 1,000)", and_more(more)));
-    }
-    lines.join("\n")
-}
-
-pub(crate) fn lost_certificates(count: u64) -> Option<String> {
-    (count > 0).then(|| {
-        format!(
-            "once it is published, it cancels or suspends {}",
-            papers::plural::counted(count, "certificate", "certificates")
-        )
-    })
-}
-
-fn status_change(one: &StatusChange) -> String {
-    let marks = |marks: Option<OutOf>| marks.map_or_default(|marks| format!(" ({marks})"));
-    format!(
-        "  {}{} {}: {}{} becomes {}{}",
-        if one.is_bystander { "NOT NAMED: " } else { "" },
-        one.candidate,
-        printable(&one.name),
-        one.from
-            .map_or_else(|| "no result".to_owned(), |status| status.to_string()),
-        marks(one.marks_before),
-        one.to,
-        marks(one.marks_after)
-    )
+    tables.chain([summary(all)]).collect::<Vec<_>>().join("\n")
 }
 
 pub(super) fn explanation(explanation: &Explanation) -> String {
@@ -359,8 +167,7 @@ fn question(one: &ExplainedQuestion) -> Vec<String> {
 
 #[cfg(test)]
 mod tests {
-    use ops_api::publish::results::{Rules, Status};
-    use protocol::ids::CandidateId;
+    use ops_api::publish::results::Rules;
 
     use super::*;
 
@@ -384,28 +191,5 @@ mod tests {
         let printed = rules(std::slice::from_ref(&row));
         assert_eq!(Rules::from_toml(printed.as_bytes()).unwrap(), row.rules);
         assert_eq!(Rules::from_toml(rules(&[]).as_bytes()).unwrap(), Rules::default());
-    }
-
-    #[test]
-    fn a_long_difference_counts_those_that_it_does_not_name() {
-        let change = |number| StatusChange {
-            candidate: CandidateId(number),
-            name: "Asha\u{1b}[2J".into(),
-            from: Some(Status::Qualified),
-            to: Status::Withheld,
-            marks_before: None,
-            marks_after: None,
-            is_bystander: false,
-        };
-        let text = difference(&ResultDifference {
-            other_status: 6_319,
-            candidates: (1..=1_000).map(change).collect(),
-            ..ResultDifference::default()
-        });
-        assert!(
-            text.contains("qualified becomes withheld") && text.contains("and 6269 more"),
-            "{text}"
-        );
-        assert!(!text.contains('\u{1b}'));
     }
 }

@@ -1,0 +1,197 @@
+//! Words what changes the times of sittings and papers: an amendment, a release and a new time zone.
+
+use protocol::wording::first_few;
+
+use super::{
+    blocks::{
+        Outline,
+        Tone::{Look, Note, Plain, Quiet, Warning},
+    },
+    line::{Grouped, Line, Span, counted, quiet, strong, tag},
+    results,
+};
+use crate::{
+    cells,
+    exam_day::amendments::{AmendmentPreview, DistrictState},
+    machines::zone::ZonePreview,
+    prepare::{
+        shifts::{AffectedSitting, PaperUse, ReleasesPreview},
+        sittings::DistrictTerms,
+    },
+    words,
+};
+
+/// The most candidates of a resit that are named.
+const NAMED_MAX: usize = 200;
+/// The most candidates whose numbers fit into the address of the form that annuls their attempts.
+const ADDRESSED_MAX: usize = 500;
+
+pub(super) fn change(out: &mut Outline, change: &AmendmentPreview, now: i64) {
+    out.say(Plain, Span::Hint(format!("After {}:", change.what)));
+    if change.changes_nothing() {
+        let why = "They have that already. Minutes count in all: to add some, write the sum. A notice is sent once.";
+        return out.say(Note, words![strong("Nothing would change"), Span::Break, why]);
+    }
+    out.part("places", |out| {
+        places(
+            out,
+            "Where|Not begun|Sitting|Handed in|After the change",
+            change.places(),
+            now,
+        )
+    });
+    let venues = "{The|#} exam {centre is shown|centres, each} with its district's changes.";
+    let venues = (!change.venues.is_empty()).then(|| counted(change.venues.len(), venues));
+    out.say(
+        Quiet,
+        words![venues, "The counts are what the main server last heard."],
+    );
+    let named = (!change.named.is_empty()).then(|| first_few(&change.named, NAMED_MAX));
+    out.say(Plain, named.map(|named| format!("Candidates: {named}")));
+    for (paper, release) in &change.releases {
+        let then = release.map_or_else(
+            || words!["then stays sealed."],
+            |at| words!["is then released at", Span::Time(at, Some(now)), "."],
+        );
+        out.say(Plain, words!["Paper", paper, then]);
+    }
+    out.messages(Look, change.warnings.iter().map(|one| &one.text));
+    if let Some(exam) = &change.annul_in {
+        let sitting = change.sitting;
+        let numbers = match change.named.len() {
+            0..=ADDRESSED_MAX => format!(
+                "&numbers={}",
+                first_few(&change.named, ADDRESSED_MAX).replace(", ", "+")
+            ),
+            _ => String::new(),
+        };
+        let address = format!("/exams/{exam}/orders/annul?sitting={sitting}{numbers}");
+        let command = format!("parikshactl exam annul {exam} --sitting {sitting} --reason TEXT");
+        let hint = format!("To annul the first attempts: {command}, with --venue NAME or --file NUMBERS.csv");
+        out.say(
+            Plain,
+            words![
+                Span::NewTab("Annul the first attempts, in a new tab…", address),
+                Span::Hint(hint)
+            ],
+        );
+    }
+}
+
+/// Adds a table of each place, its three counts of candidates, and its terms.
+pub fn places<'a>(
+    out: &mut Outline,
+    header: &'static str,
+    all: impl Iterator<Item = &'a DistrictState>,
+    now: i64,
+) {
+    let row = |one: &DistrictState| {
+        let time = |at| Span::Time(at, Some(one.terms.opens));
+        let first = one.first_deadline.filter(|at| Some(*at) != one.last_deadline);
+        let first = first.map(|at| words!["The first ends at", time(at), "."]);
+        let last = one
+            .last_deadline
+            .map(|at| words!["The last of those who sit now ends at", time(at), "."]);
+        let paper = one
+            .terms
+            .reserve
+            .is_none()
+            .then(|| Span::Hint(format!("[Paper {}]", one.terms.paper)));
+        let terms = Line::stacked([words![terms(&one.terms, now), paper], words![last, first]]);
+        cells![
+            one.terms.place(),
+            one.counts.not_begun,
+            one.counts.open,
+            one.counts.handed_in,
+            terms
+        ]
+    };
+    out.table(header, all.map(row));
+}
+
+/// Words when a sitting is held in one place, and what was changed there.
+pub fn terms(terms: &DistrictTerms, now: i64) -> Line {
+    if let Some(why) = &terms.cancelled {
+        return strong(format!("Cancelled: {why}")).into();
+    }
+    let length = |ms: u32| (ms > 0).then_some(Span::Length(ms.into()));
+    words![
+        Span::Time(terms.opens, Some(now)),
+        "–",
+        Span::Time(terms.closes, Some(terms.opens)),
+        length(terms.late_ms).map(|length| words![", ends", length, "later"]),
+        length(terms.more_time_ms).map(|length| words![",", length, "more"]),
+        (terms.moved_ms != 0).then(|| tag("moved")),
+        terms.reserve.map(|_| tag(format!("Paper {}", terms.paper))),
+        terms.reserve.map(|id| Span::Hint(format!("as sitting {id}"))),
+        (terms.notices > 0).then(|| tag(counted(terms.notices, "# {notice|notices}")))
+    ]
+}
+
+pub(super) fn releases(out: &mut Outline, plan: &ReleasesPreview) {
+    let when = if plan.by_shares {
+        "The shares can release it from"
+    } else {
+        "To be released:"
+    };
+    out.part("releases", |out| {
+        out.messages(Warning, &plan.warnings);
+        for one in &plan.releases {
+            let origin = one.draw.map_or("uploaded whole".into(), |number| {
+                format!("drawn from a bank, draw {number}")
+            });
+            let paper = words![strong(format!("Paper {}", one.paper)), tag(origin), Span::Break];
+            let lead = one
+                .lead_ms()
+                .map(|ms| words!["That is", Span::Length(ms), "before its last sitting opens."]);
+            out.say(Plain, words![paper, when, Span::Time(one.at, None), ".", lead]);
+            out.list(Plain, Line::default(), one.sittings.iter().map(affected));
+        }
+        for scale in &plan.scales {
+            out.add(results::scale(scale));
+        }
+    });
+}
+
+fn affected(one: &AffectedSitting) -> Line {
+    let status = match one.status {
+        PaperUse::Coming => None,
+        PaperUse::Reserve => Some("reserve"),
+        PaperUse::Ended => Some("ended"),
+        PaperUse::Cancelled => Some("cancelled"),
+    };
+    let tags = words![one.is_resit.then(|| tag("resit")), status.map(tag)];
+    let times = words![
+        Span::Time(one.opens, None),
+        "–",
+        Span::Time(one.closes, Some(one.opens))
+    ];
+    let exam = one
+        .exam
+        .as_ref()
+        .map_or("In no exam".into(), |name| format!("Exam {name}"));
+    let about = format!(
+        "{exam} · {} · {} registered",
+        one.places.join(", "),
+        one.registered.grouped()
+    );
+    let number = Span::Hint(format!("Sitting {},", one.sitting));
+    words![number, &one.title, ":", times, tags, Span::Break, quiet(about)]
+}
+
+pub(super) fn zone(out: &mut Outline, change: &ZonePreview) {
+    let changes = format!("The time zone changes from {} to {}.", change.from, change.to);
+    let stays =
+        "No sitting moves: its time is only written differently. Issued certificates keep their dates.";
+    out.say(Plain, words![strong(changes), stays]);
+    let rows = change.sittings.iter().map(|one| {
+        let codes = one.has_new_hall_codes.then(|| tag("new hall codes"));
+        cells![&one.title, &one.before, words![strong(&one.after), codes]]
+    });
+    out.table(
+        "Coming sitting|Opens, as shown until now|As shown afterwards",
+        rows,
+    );
+    out.say_count(Quiet, change.more_sittings, "And # more.");
+    out.list(Warning, strong("Print again"), &change.reprint);
+}

@@ -37,7 +37,7 @@ where
     V: debarments::Visitor + shifts::Visitor + class_tests::Visitor + class_marks::Visitor,
     V: readiness::Visitor + screening::Visitor + deliveries::Visitor + candidate_data::Visitor,
     V: crate::programmes::certificates::Visitor,
-    V: crate::programmes::marks::Visitor,
+    V: crate::programmes::marks::Visitor + crate::publish::changes::Visitor,
     V: crate::programmes::charter::Visitor + crate::programmes::progress::Visitor,
     V: crate::programmes::list::Visitor,
     V: crate::programmes::planning::Visitor,
@@ -64,6 +64,7 @@ where
     class_marks::Visitor::visit_all(visitor);
     reports::Visitor::visit_all(visitor);
     crate::programmes::marks::Visitor::visit_all(visitor);
+    crate::publish::changes::Visitor::visit_all(visitor);
     papers::Visitor::visit_all(visitor);
     shares::Visitor::visit_all(visitor);
     banks::Visitor::visit_all(visitor);

@@ -1,5 +1,6 @@
 //! An exam's result with its rules and orders, its publications, the portals, and candidates' objections.
 
+pub mod changes;
 pub mod class_marks;
 pub mod held_marks;
 pub mod objections;

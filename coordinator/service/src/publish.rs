@@ -1,6 +1,7 @@
 //! Publishing an exam's results: their rules, the board's orders and the publications (`results`), the portals that
 //! show them, and candidates' objections.
 
+mod changes;
 pub(crate) mod objections;
 pub(crate) mod portal;
 pub(crate) mod portal_client;

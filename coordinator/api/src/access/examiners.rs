@@ -135,6 +135,7 @@ pub const OPERATIONS: &[&str] = &[
     crate::publish::reports::ListReportChoices::SPEC.name,
     crate::programmes::marks::ExportRoundMarks::SPEC.name,
     crate::programmes::marks::AnalyseRound::SPEC.name,
+    crate::publish::changes::ListMarkChanges::SPEC.name,
 ];
 
 /// The names of the operations that a programme's trainer may call, about the groups that she trains. None of them shows

@@ -83,6 +83,7 @@ const HARMLESS: &[&str] = &[
     "share",
     // Filters and switches.
     "count_late",
+    "cursor",
     "day",
     "first_day",
     "gain",

@@ -12,6 +12,8 @@ use self::history::History;
 use super::*;
 use crate::{
     EvictedTally, is_resident,
+    mark_changes::{ChangePosition, Changed},
+    programmes::FLN,
     storage::paged_table::{RowSource, StoredRow},
     tables::ledger::EvictedPrefix,
 };
@@ -107,11 +109,17 @@ fn measure_start() {
 
 /// Prints the cost of what the leader's tasks and the board's status ask all the time.
 fn print_polls(History { state, now, .. }: &History) {
-    let polls: [(&str, &dyn Fn() -> usize); 6] = [
+    let polls: [(&str, &dyn Fn() -> usize); 8] = [
         ("due releases", &|| state.due_releases(*now).len()),
         ("unsettled sittings", &|| state.unsettled_sittings().count()),
         ("live exams", &|| state.live_exams().len()),
         ("a district's feed", &|| state.feed_index_for(PUNE.into()).len()),
+        ("no changed marks", &|| {
+            state.changes_after(FLN, state.newest_change(FLN), 101).len()
+        }),
+        ("a first page of marks", &|| {
+            state.changes_after(FLN, ChangePosition::default(), 101).len()
+        }),
         ("bounds", &|| state.nearly_full().len()),
         ("people by district", &|| state.people_by_district().len()),
     ];
@@ -120,6 +128,27 @@ fn print_polls(History { state, now, .. }: &History) {
         poll();
         timed(&mut took, poll);
         println!("  {name}: {took:.1?}");
+    }
+}
+
+/// A state from before the upgrade has no revisions, and its closed tests must be listed all the same.
+fn check_changes_without_revisions(state: &State) {
+    let older = state.rows().filter(|(key, _)| !(127..=129).contains(&key[0]));
+    let older = State::restore(older).unwrap();
+    let mut closed = Vec::from_iter(state.tests().map(|(exam, _)| Changed::Test(exam)));
+    closed.sort_unstable();
+    for state in [state, &older] {
+        let mut listed = Vec::<(ChangePosition, Changed)>::new();
+        loop {
+            let after = listed.last().map_or_default(|(position, _)| *position);
+            match state.changes_after(FLN, after, 3) {
+                page if page.is_empty() => break,
+                page => listed.extend(page),
+            }
+        }
+        let mut listed = Vec::from_iter(listed.into_iter().map(|(_, changed)| changed));
+        listed.sort_unstable();
+        assert_eq!(listed, closed);
     }
 }
 
@@ -156,5 +185,6 @@ fn ten_years_of_monthly_rounds_fit() {
         let started = start(&stored(&history), &disk);
         assert_eq!(started.loaded_rows(), 0);
         assert!(started.registry == history.state.registry && started.blobs == history.state.blobs);
+        check_changes_without_revisions(&history.state);
     }
 }

@@ -3,6 +3,7 @@
 
 mod attendance;
 mod banks;
+mod changes;
 mod colleagues;
 mod create;
 mod doubts;

@@ -7,6 +7,7 @@
 //! To add an act, give it a [`Step`], a place in `steps::generate`, and an arm in `World::apply`.
 //! `PARIKSHA_TERM_SEEDS=100..200` chooses the sequences.
 
+mod copies;
 mod desk_acts;
 mod findings;
 mod hall_acts;

@@ -69,7 +69,7 @@ fn stage(operation: &str) -> Stage {
         | "GetResultProgress" | "ListArrivals" | "ListEditions" | "ListRules" | "PlanMakeUp" | "PreviewException"
         | "PreviewKey" | "PreviewRules" | "SetRules" | "ChooseKey" | "GetCorrectionProgress" | "ListDisagreements" | "PreviewKeyChoice"
         | "ExplainResult" | "ExportExamResults" | "GetShownMarks" | "ListExamResults" | "ListMarkedSheets"
-        | "ListHeldMarks" | "GetMarkList" | "GetReport" | "ListReportChoices" | "ListExplanations" | "ShowMarks" | "SummariseExam" => Stage::Closed,
+        | "ListHeldMarks" | "ListMarkChanges" | "GetMarkList" | "GetReport" | "ListReportChoices" | "ListExplanations" | "ShowMarks" | "SummariseExam" => Stage::Closed,
         "GetMarkedQuestion" | "GetMarkingStatus" | "GetScript" | "GiveMark" => Stage::Essays,
         "DecideHeldMarks" => Stage::Late,
         "DecideReview" | "ListReviews" => Stage::Disputed,

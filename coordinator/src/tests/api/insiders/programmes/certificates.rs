@@ -97,6 +97,19 @@ async fn print(site: &Site, slip: &Slip) -> Value {
     serde_json::from_str(&site.get("me/completion", Some(slip)).await).unwrap()
 }
 
+/// Returns the certificates that have changed after `cursor`, and moves that. Each has its holder's ID, whether it is
+/// unearned, and whether it is withdrawn.
+async fn changed(board: &Board, cursor: &mut String) -> Value {
+    let page = board
+        .get(MEERA, &format!("changes?programme=fln&cursor={cursor}"))
+        .await
+        .unwrap();
+    page["cursor"].as_str().unwrap().clone_into(cursor);
+    let all = page["certificates"].as_array().unwrap().iter();
+    all.map(|one| json!([one["id"], one["is_unearned"], one["withdrawn_at"].is_number()]))
+        .collect()
+}
+
 async fn set_rule(board: &Board, rule: Value) {
     board.post("asha", RULE, rule).await.unwrap();
     board.approve().await;
@@ -138,6 +151,9 @@ async fn a_ruling_adds_a_certificate_and_another_goes_only_when_a_manager_confir
     let site = Site::invited_by(board).await;
     let (test, paper) = hold_rounds(&stage).await;
     until(board, [Some(Valid), None, None]).await;
+    let mut cursor = String::new();
+    assert_eq!(changed(board, &mut cursor).await, json!([["T1", false, false]]));
+    assert_eq!(changed(board, &mut cursor).await, json!([]));
     let anils = slip(board, &test, "T1").await;
     status_is(&site, &anils, "completed").await;
     let printed = print(&site, &anils).await;
@@ -166,6 +182,8 @@ async fn a_ruling_adds_a_certificate_and_another_goes_only_when_a_manager_confir
         json!({ "people": 3, "valid": 1, "unearned": 0, "withdrawn": 1 })
     );
     status_is(&site, &anils, "withdrawn").await;
+    let both = json!([["T1", false, true], ["T2", false, false]]);
+    assert_eq!(changed(board, &mut cursor).await, both);
     let file = board.text(&format!("{PAGE}/file")).await;
     let row = format!(
         "T1,Anil Apte,mumbai,{},{}",

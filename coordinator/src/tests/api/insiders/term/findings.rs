@@ -10,6 +10,8 @@ pub(super) enum View {
     Report,
     RoundWorkbook,
     RoundReport,
+    /// Another system's database.
+    Copy,
 }
 
 /// The ways in which a rule can be broken. Shrinking keeps the way, so that one fault does not turn into another.

@@ -61,6 +61,7 @@ impl World {
             self.hand_in(LATECOMER, luck).await;
         }
         self.replace_main_server(&stranger).await;
+        self.copies.start_again(&self.board).await;
         for test in self.model.tests.values_mut() {
             test.must_close = false;
             let sitting = test.sittings.last_mut()?;

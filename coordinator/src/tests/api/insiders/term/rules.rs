@@ -214,6 +214,12 @@ impl World {
             lists.insert(no, serde_json::from_value::<MarkList>(list).unwrap());
         }
         let mut found = self.check_portal(&lists);
+        for owner in self.owners() {
+            self.copies.catch_up(&self.board, *owner).await;
+        }
+        for (no, list) in &lists {
+            found.extend(self.copies.compare(&self.model.tests[no].name, list));
+        }
         for no in &changed {
             found.extend(check_list(&self.model.tests[no], &lists[no]));
             found.extend(self.check_report(&[&self.model.tests[no]]).await);

@@ -12,6 +12,7 @@ use state::Profile;
 
 use super::{
     super::{board::Board, clock::SkippingClock},
+    copies::Copies,
     findings::{Breach, Case},
     hall_acts::ExamServer,
     model::{Closer, Model, Phase},
@@ -33,6 +34,7 @@ pub(super) struct World {
     pub(super) portal: EmbeddedPortal,
     pub(super) model: Model,
     pub(super) node: ExamServer,
+    pub(super) copies: Copies,
     pub(super) breaches: Vec<(Breach, String)>,
     /// One entry for each time that a rule met one of its cases.
     pub(super) cases: Vec<Case>,
@@ -88,6 +90,7 @@ impl World {
             portal: EmbeddedPortal::open(&folder, invitation, clock.clone()).unwrap(),
             model: Model::default(),
             node: ExamServer::default(),
+            copies: Copies::default(),
             breaches: Vec::new(),
             cases: Vec::new(),
             stranger: Some(stranger),
@@ -100,6 +103,13 @@ impl World {
 
     pub(super) fn now(&self) -> i64 {
         self.board.cluster.running.centre().now().0
+    }
+
+    pub(super) fn owners(&self) -> &'static [Examiner] {
+        match self.model.list {
+            Some(_) => &[Examiner::Programme],
+            None => &[Examiner::Esha, Examiner::Farid],
+        }
     }
 
     pub(super) fn breach(&mut self, breach: Breach, details: String) {
@@ -196,10 +206,6 @@ impl World {
     async fn work_in_progress(&self) -> Option<String> {
         let centre = self.board.cluster.running.centre();
         let version = centre.version();
-        let owners = match self.model.list {
-            Some(_) => &[Examiner::Programme][..],
-            None => &[Examiner::Esha, Examiner::Farid],
-        };
         for round in self.model.rounds.values().filter(|round| round.opens.is_some()) {
             let path = format!("programmes/fln/rounds/{}/planning", round.name);
             let planning = self
@@ -211,7 +217,7 @@ impl World {
                 return Some(format!("round {}: {planning}", round.name));
             }
         }
-        for owner in owners {
+        for owner in self.owners() {
             let progress = self
                 .board
                 .get(owner.account(), &owner.corrections("/progress"))

@@ -10,7 +10,8 @@ use local::role::Role;
 
 fn main() -> ExitCode {
     let arguments: Vec<OsString> = std::env::args_os().collect();
-    let Some((role, role_arguments)) = Role::asked_for(arguments.get(1..).unwrap_or_default()) else {
+    let asked = Role::asked_for(arguments.get(1..).unwrap_or_default());
+    let Some((role, role_arguments)) = asked.or_else(|| Role::linked_as(&arguments)) else {
         return local::cli::main_from(arguments, |arguments, refusal, advise| {
             ctl::exit_code_with(arguments, page::plain, refusal, advise)
         });

@@ -1,4 +1,4 @@
-//! The command line of `pariksha`. It chooses between `serve`, the demonstration and `parikshactl`.
+//! The command line of `pariksha`. It chooses between `serve`, `container`, the demonstration and `parikshactl`.
 
 use std::{
     ffi::OsString,
@@ -9,6 +9,7 @@ use std::{
 use clap::{Parser, Subcommand};
 
 use crate::{
+    container,
     demo::{self, cli::Up},
     invocation::{DATA_DEFAULT, packaged_data},
     own_centre,
@@ -50,6 +51,9 @@ enum Verb {
         #[arg(long, value_name = "DRIVE")]
         backup: Option<PathBuf>,
     },
+    /// The entry point of the container image.
+    #[command(subcommand, hide = true)]
+    Container(container::Verb),
     #[command(flatten)]
     Demo(demo::cli::Verb),
     /// Run parikshactl against this system: `ctl exam list`.
@@ -100,6 +104,7 @@ pub fn main_from(arguments: Vec<OsString>, run_ctl: RunCtl) -> ExitCode {
             Some(Verb::Setup { options, backup }) => {
                 Box::pin(serve::setup(&data, &options, backup.as_deref())).await
             }
+            Some(Verb::Container(verb)) => Box::pin(container::run(verb)).await,
             _ if serve::owns(&data) => Err(serve::refusal_of_demonstration(&data)),
             Some(Verb::Demo(verb)) => demo::cli::run(&data, verb, &parsed.up).await,
             None => demo::cli::run(&data, demo::cli::Verb::Up, &parsed.up).await,

@@ -44,7 +44,7 @@ impl Ctl {
             .into_iter()
             .chain(arguments.iter().map(OsString::from))
             .collect();
-        let output = role_output(Role::Ctl, &all).await?;
+        let output = role_output(Role::Ctl, &all, None).await?;
         if output.status.code() == Some(NOT_REACHABLE) {
             return Ok(None);
         }
@@ -61,11 +61,13 @@ impl Ctl {
     }
 }
 
-async fn role_output(role: Role, arguments: &[OsString]) -> anyhow::Result<Output> {
+async fn role_output(role: Role, arguments: &[OsString], token: Option<&str>) -> anyhow::Result<Output> {
     let mut command = Command::new(own_program());
     command
         .arg(role.argument())
         .args(arguments)
+        // Any user of the machine can read a program's arguments, but not its environment.
+        .envs(token.map(|token| ("PARIKSHA_JOIN_TOKEN", token)))
         .stdin(Stdio::null())
         .kill_on_drop(true);
     command.output().await.context("this program cannot run itself")
@@ -73,12 +75,16 @@ async fn role_output(role: Role, arguments: &[OsString]) -> anyhow::Result<Outpu
 
 /// Runs the program `role` with `arguments` until it exits. If it fails, the error includes its stderr.
 pub(crate) async fn run_role(role: Role, arguments: Vec<OsString>) -> anyhow::Result<()> {
-    role_stdout(role, arguments).await.map(drop)
+    role_stdout(role, arguments, None).await.map(drop)
 }
 
-/// Like [`run_role`], and returns what the command printed.
-pub(crate) async fn role_stdout(role: Role, arguments: Vec<OsString>) -> anyhow::Result<String> {
-    let output = role_output(role, &arguments).await?;
+/// Like [`run_role`], and returns what the command printed. `token` is the invitation for a `join`.
+pub(crate) async fn role_stdout(
+    role: Role,
+    arguments: Vec<OsString>,
+    token: Option<&str>,
+) -> anyhow::Result<String> {
+    let output = role_output(role, &arguments, token).await?;
     if output.status.success() {
         return Ok(String::from_utf8_lossy(&output.stdout).into_owned());
     }

@@ -1,5 +1,5 @@
-//! Creates the data directory of a coordinator, a node or a portal, and chooses a free name for a node. `serve` and the
-//! demonstration both use it.
+//! Creates the data directory of a coordinator, a node or a portal, and chooses a free name for a node. `serve`,
+//! `container` and the demonstration use it.
 
 use std::{ffi::OsString, fs, io::ErrorKind, path::Path};
 
@@ -17,9 +17,31 @@ pub(crate) async fn make(
     command: &str,
     flags: Vec<OsString>,
 ) -> anyhow::Result<String> {
+    make_with(role, data, command, flags, None).await
+}
+
+/// Like [`make`] with the command `join`, which gets `invitation` in its environment.
+pub(crate) async fn join(
+    role: Role,
+    data: &Path,
+    flags: Vec<OsString>,
+    invitation: &str,
+) -> anyhow::Result<()> {
+    make_with(role, data, "join", flags, Some(invitation))
+        .await
+        .map(drop)
+}
+
+async fn make_with(
+    role: Role,
+    data: &Path,
+    command: &str,
+    flags: Vec<OsString>,
+    token: Option<&str>,
+) -> anyhow::Result<String> {
     let run = |place: &Path| {
         let arguments = [command.into(), "--data".into(), place.into()];
-        role_stdout(role, arguments.into_iter().chain(flags).collect())
+        role_stdout(role, arguments.into_iter().chain(flags).collect(), token)
     };
     if data.is_dir() {
         return run(data).await;

@@ -5,7 +5,7 @@ use std::{
     ffi::{OsStr, OsString},
     io::Read,
     os::unix::ffi::OsStrExt,
-    path::PathBuf,
+    path::{Path, PathBuf},
 };
 
 /// The context file of `parikshactl`, in the data directory of the demonstration and of `serve`.
@@ -30,6 +30,8 @@ pub const PIPE_VARIABLE: &str = "PARIKSHA_LOCAL_CHILD";
 const DATA_IS: &[u8] = b"--data=";
 
 impl Role {
+    const ALL: [Self; 4] = [Self::Node, Self::Coordinator, Self::Portal, Self::Ctl];
+
     pub fn argument(self) -> &'static str {
         match self {
             Self::Node => "as-node",
@@ -57,10 +59,26 @@ impl Role {
         Some((role, role.with_data(data, after)))
     }
 
+    /// Returns the role for a whole command line whose program is a link with that role's name, as in the container
+    /// image, and the arguments for it.
+    pub fn linked_as(line: &[OsString]) -> Option<(Self, Vec<OsString>)> {
+        let (program, arguments) = line.split_first()?;
+        let name = Path::new(program).file_name()?;
+        let role = Self::ALL.into_iter().find(|role| name == role.program())?;
+        Some((role, arguments.to_vec()))
+    }
+
     fn of_argument(argument: &OsString) -> Option<Self> {
-        [Self::Node, Self::Coordinator, Self::Portal, Self::Ctl]
-            .into_iter()
-            .find(|role| argument == role.argument())
+        Self::ALL.into_iter().find(|role| argument == role.argument())
+    }
+
+    fn program(self) -> &'static str {
+        match self {
+            Self::Node => "pariksha-node",
+            Self::Coordinator => "pariksha-coordinator",
+            Self::Portal => "pariksha-portal",
+            Self::Ctl => "parikshactl",
+        }
     }
 
     /// Adds the flag for the directory `data` to `arguments`. `parikshactl` has no data directory, so it gets
@@ -80,13 +98,7 @@ impl Role {
         if std::env::var_os(PIPE_VARIABLE).is_some() {
             end_with_parent();
         }
-        let name = match self {
-            Self::Node => "pariksha-node",
-            Self::Coordinator => "pariksha-coordinator",
-            Self::Portal => "pariksha-portal",
-            Self::Ctl => "parikshactl",
-        };
-        std::iter::once(name.into()).chain(arguments).collect()
+        std::iter::once(self.program().into()).chain(arguments).collect()
     }
 }
 
@@ -172,6 +184,16 @@ mod tests {
             nearer,
             Some((Role::Coordinator, "run --data D/coordinator-1".into()))
         );
+    }
+
+    #[test]
+    fn a_link_with_a_programs_name_is_that_program() {
+        let linked = |program: &str| Role::linked_as(&[program.into(), "status".into()]);
+        assert_eq!(
+            linked("/usr/bin/pariksha-node"),
+            Some((Role::Node, vec!["status".into()]))
+        );
+        assert_eq!(linked("/srv/parikshactl/pariksha"), None);
     }
 
     #[test]

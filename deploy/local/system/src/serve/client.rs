@@ -12,15 +12,10 @@ use daemon::own_server;
 use reqwest::{Certificate, Method, RequestBuilder};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
-use tokio::time::{Instant, sleep};
 
 use super::{folder::Folder, network::ListenSettings};
 
 const ANSWER_MAX: Duration = Duration::from_secs(40);
-
-/// How long [`with_retry`] waits for a program to start. It retries every [`ASK_EVERY`].
-const START_MAX: Duration = Duration::from_mins(2);
-const ASK_EVERY: Duration = Duration::from_millis(250);
 
 pub(super) struct Client {
     http: reqwest::Client,
@@ -84,17 +79,6 @@ pub(super) fn trusting(authorities: &str) -> Result<reqwest::Client> {
         .tls_certs_only(roots)
         .timeout(ANSWER_MAX)
         .build()?)
-}
-
-/// Retries `attempt` for up to [`START_MAX`], and then returns the last error.
-pub(super) async fn with_retry<T>(attempt: impl AsyncFn() -> Result<T>) -> Result<T> {
-    let end = Instant::now() + START_MAX;
-    loop {
-        match attempt().await {
-            Err(_) if Instant::now() < end => sleep(ASK_EVERY).await,
-            outcome => return outcome,
-        }
-    }
 }
 
 pub(super) fn text<'a>(value: &'a Value, field: &str) -> Result<&'a str> {

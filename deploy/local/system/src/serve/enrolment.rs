@@ -8,12 +8,13 @@ use daemon::telemetry::say;
 use serde_json::{Value, json};
 
 use super::{
-    client::{Client, text, with_retry},
+    client::{Client, text},
     folder::Folder,
 };
 use crate::{
     ctl::run_role,
-    provision::{free_name, make},
+    provision::{self, free_name},
+    retry::with_retry,
     role::Role,
 };
 
@@ -74,14 +75,19 @@ async fn join(folder: &Folder, client: &Client) -> Result<()> {
         .await?;
     let (place, ports) = (folder.place, folder.place.ports);
     let flags = [
-        format!("--token={}", text(&invited, "token")?),
         format!("--main-server={}", place.at(ports.coordinator_link)),
         format!("--link-address={}", place.at(ports.node_link)),
         format!("--https-address={}", place.at(ports.exam)),
         format!("--public-url={}", place.url(ports.exam)),
     ];
     let directory = folder.path.join("node");
-    make(Role::Node, &directory, "join", flags.map(OsString::from).into()).await?;
+    provision::join(
+        Role::Node,
+        &directory,
+        flags.map(OsString::from).into(),
+        text(&invited, "token")?,
+    )
+    .await?;
     Ok(store::whole_file::sync_parent(&directory)?)
 }
 

@@ -7,11 +7,11 @@ use serde_json::Value;
 use upkeep::{Verdict, machine};
 
 use super::{
-    client::{self, Client, trusting, with_retry},
+    client::{self, Client, trusting},
     folder::Folder,
     interfaces::{Interface, Interfaces},
 };
-use crate::invocation::to_type;
+use crate::{invocation::to_type, retry::with_retry};
 
 /// How long to wait for the servers to present certificates from the LAN CA. The wait is limited, because a server that
 /// was given its own certificate never does.

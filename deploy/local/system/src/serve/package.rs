@@ -6,10 +6,11 @@ use anyhow::{Context, Result, ensure};
 use daemon::{stdout, telemetry::say};
 use upkeep::package::give_to_user;
 
-use super::{client::with_retry, folder::Folder, greeting, options::Options};
+use super::{folder::Folder, greeting, options::Options};
 use crate::{
     ctl::role_stdout,
     invocation::{PACKAGE, packaged_data},
+    retry::with_retry,
     role::Role,
 };
 
@@ -52,7 +53,7 @@ pub(crate) async fn setup(data: &Path, options: &Options, backup: Option<&Path>)
             data.join("coordinator").into(),
         ];
         text.push_str("\n\n");
-        text.push_str(role_stdout(Role::Coordinator, arguments).await?.trim_end());
+        text.push_str(role_stdout(Role::Coordinator, arguments, None).await?.trim_end());
     }
     Ok(stdout::line(text)?)
 }

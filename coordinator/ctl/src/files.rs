@@ -119,6 +119,12 @@ pub(super) fn create_new(path: &Path, bytes: &[u8], why_not: &str) -> Result<(),
     })
 }
 
+/// Returns whether the file at `path` has exactly these `bytes`, so that a repeated command need not write it.
+pub(super) fn holds(path: &Path, bytes: &[u8]) -> bool {
+    let is_as_long = std::fs::metadata(path).is_ok_and(|file| file.len() == bytes.len() as u64);
+    is_as_long && std::fs::read(path).is_ok_and(|held| held == bytes)
+}
+
 impl<'a> NewFile<'a> {
     /// Starts a new file at `path`. It refuses to overwrite an existing workbook, which may contain somebody's work.
     pub(super) fn create(path: &'a Path) -> Result<Self, Failure> {

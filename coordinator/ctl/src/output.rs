@@ -45,6 +45,13 @@ impl Output {
         self.data(format!("{}\n", text.trim_end()).as_bytes())
     }
 
+    /// Says so if a set-up command had nothing to do. Its JSON has the field `changed` instead.
+    pub(super) fn note_unless(&self, is_changed: bool) {
+        if !is_changed {
+            self.note(upkeep::outcome::UNCHANGED);
+        }
+    }
+
     /// Writes raw bytes to stdout. A closed pipe is not an error.
     #[expect(clippy::unused_self, reason = "all output goes through here")]
     pub(super) fn data(&self, bytes: &[u8]) -> Result<(), Failure> {

@@ -6,6 +6,7 @@ mod ca;
 pub(crate) mod districts;
 pub(crate) mod heartbeats;
 mod host;
+mod join_tokens;
 pub(crate) mod lan;
 pub(crate) mod logs;
 mod members;

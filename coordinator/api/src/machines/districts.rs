@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::Settled;
 use crate::{Download, operation::operations};
 
 operations! {
@@ -9,9 +10,9 @@ operations! {
     Get "/api/v1/districts", Overview,
     ListDistricts {} => Vec<DistrictRow>;
 
-    /// Adds a district.
+    /// Adds a district, unless it exists.
     Post "/api/v1/districts", Recover,
-    AddDistrict {} with DistrictName => DistrictRow;
+    AddDistrict {} with DistrictName => Settled<DistrictRow>;
 
     /// Renames a district. Lists and requests may still use its former names, so no other district can take them.
     Post "/api/v1/districts/{district}/rename", Manage,

@@ -3,6 +3,7 @@
 use protocol::{ids::CoordinatorId, wire::renewal::RenewalRequest};
 use serde::{Deserialize, Serialize};
 
+use super::Settled;
 use crate::{
     CaState, CoordinatorRow, NodeRenewed, Trusted, UpgradeState, WebChain, WebRow, operation::operations,
 };
@@ -49,7 +50,11 @@ operations! {
 
     /// Creates a join token for a coordinator. It works once, for seven days.
     Post "/api/v1/coordinators/token", Machines,
-    InviteCoordinator {} => JoinTokenMade;
+    InviteCoordinator {
+        /// The new machine's host name or address, which makes the request repeatable: it then returns the token that
+        /// waits for that host, or none if a coordinator has it. Without it, each request invites a further machine.
+        host: Option<String>,
+    } => JoinTokenMade;
 
     /// Removes a coordinator permanently. Refused if the remaining coordinators that answer would not be a majority.
     Delete "/api/v1/coordinators/{id}", Machines,
@@ -95,7 +100,7 @@ operations! {
     SetWebCertificate {
         /// The node's name, in any letter case.
         node: String,
-    } with WebChain => WebRow;
+    } with WebChain => Settled<WebRow>;
 }
 
 /// A join token to be made for a node.
@@ -107,6 +112,10 @@ pub struct MakeNodeToken {
     pub name: String,
     /// Its district, by name or number.
     pub district: String,
+    /// Makes the request repeatable: it then returns the token that waits, or none if the node has joined. Otherwise a
+    /// token that waits stops working, and a node that has joined is a conflict.
+    #[serde(default)]
+    pub keep: bool,
 }
 
 /// Which exam centres get their own nodes.
@@ -119,8 +128,11 @@ pub struct VenuesToInvite {
     /// The name of an imported exam centre. The default is all exam centres of the district.
     pub venue: Option<String>,
     /// Only with `venue`: invites one node of this name, however many nodes the exam centre has. It cancels any earlier
-    /// invitation for that name.
+    /// invitation for that name, unless `keep` is set.
     pub name: Option<String>,
+    /// With `name`: changes nothing if that node has joined here, or its invitation waits.
+    #[serde(default)]
+    pub keep: bool,
     /// With `name`: the host name that candidates will type.
     pub host: Option<String>,
     /// A domain, such as `exam.example.org`. Each node's host name is its name followed by this domain.
@@ -147,18 +159,24 @@ pub struct NodeInvitation {
     pub invitation: String,
     /// When the invitation expires.
     pub expires: i64,
+    /// Whether this request made the invitation.
+    #[serde(default)]
+    pub changed: bool,
 }
 
-/// A one-time join token. Shown once: the centre keeps only a hash of its secret.
+/// A one-time join token. The centre keeps only a hash of its secret.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct JoinTokenMade {
-    /// The token to pass to the new machine's `join` command.
+    /// The token to pass to the new machine's `join` command. Empty if the machine has joined already.
     pub token: String,
     /// The id that the new machine will have.
     pub id: u64,
-    /// When the token expires.
+    /// When the token expires, or 0 without one.
     pub expires: i64,
+    /// Whether this request made the token.
+    #[serde(default)]
+    pub changed: bool,
 }
 
 /// A node. Its addresses are empty until it has joined.

@@ -15,6 +15,9 @@ pub struct Decided {
     pub what: String,
     /// Whether the act has taken effect. If not, it waits for another officer.
     pub done: bool,
+    /// False if nothing was recorded, because the act was in force or had the caller's approval already.
+    #[serde(default)]
+    pub changed: bool,
     /// The officer who gave the first approval. Null unless the act is waiting.
     pub first: Option<String>,
     /// The id of the pending request, with which a second officer approves it. Absent unless the act is waiting.

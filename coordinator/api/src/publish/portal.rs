@@ -126,6 +126,9 @@ pub struct PortalInvitation {
     pub invitation: crate::access::accounts::Secret,
     /// Whether this portal takes objections now.
     pub takes_objections: bool,
+    /// False if the portal was known so already.
+    #[serde(default)]
+    pub changed: bool,
 }
 
 /// A portal, and the state that it reported just now.

@@ -48,7 +48,7 @@ pub fn system_time(at: Instant) -> SystemTime {
 }
 
 /// The host of a `host:port` or of a URL.
-pub(crate) fn host_of(address: &str) -> Option<String> {
+pub fn host_of(address: &str) -> Option<String> {
     let rest = address.split_once("://").map_or(address, |(_, rest)| rest);
     let authority = rest.split('/').next()?;
     let host = match authority.strip_prefix('[') {

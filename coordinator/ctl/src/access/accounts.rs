@@ -208,30 +208,30 @@ async fn reset(name: String, is_dry_run: bool, client: &Client, output: &Output)
             "Their password, their sessions and the shares that they have not fetched would end.";
         return dry_run::show(request, consequence, client, output).await;
     }
-    invite(request, name, client, output).await
+    invite(request, name, client, output).await.map(drop)
 }
 
 async fn add(body: Profile, client: &Client, output: &Output) -> Result<(), Failure> {
     let (name, is_officer) = (body.name.clone(), body.roles.contains(&Role::Officer));
-    invite(AddAccount { body }, name, client, output).await?;
-    if is_officer {
+    if invite(AddAccount { body }, name, client, output).await? && is_officer {
         explain_new_officer(client, output).await;
     }
     Ok(())
 }
 
+/// Sends a request that invites a person, and returns whether it changed anything.
 async fn invite(
     request: impl Operation<Output = Decided>,
     account: String,
     client: &Client,
     output: &Output,
-) -> Result<(), Failure> {
+) -> Result<bool, Failure> {
     let decided = client.call(request).await?;
     output.show(&decided, summary)?;
-    if decided.done {
+    if decided.done && decided.changed {
         show_invitation(account, client, output).await;
     }
-    Ok(())
+    Ok(decided.changed)
 }
 
 /// Prints an account's invitation. A failure to fetch it is only a warning, because the account exists regardless.

@@ -133,15 +133,28 @@ pub(crate) async fn run(command: TokenCommand, client: &Client, output: &Output)
 }
 
 async fn add_boards(profile: Profile, out: &Path, client: &Client, output: &Output) -> Result<(), Failure> {
-    let secret = new_token();
-    files::create_new(out, format!("{secret}\n").as_bytes(), NEVER_OVERWRITTEN)?;
+    // Only a token in force is compared with the file. Otherwise a repeated command would revive a revoked secret.
+    let is_named = |row: &TokenRow| row.owned.is_none() && row.account.profile.name == profile.name.trim();
+    let is_repeated = out.exists()
+        && client
+            .call(ListTokens { programme: None })
+            .await?
+            .iter()
+            .any(is_named);
+    let secret = if is_repeated {
+        files::secret::read(out, "a token")?
+    } else {
+        let secret = new_token();
+        files::create_new(out, format!("{secret}\n").as_bytes(), NEVER_OVERWRITTEN)?;
+        secret
+    };
     let body = NewToken {
         profile,
         secret_hash: token_hash(&secret).to_string(),
     };
     let decided = client.call(AddToken { body }).await;
     // Delete the file only after a refusal. After any other failure, the centre may have accepted the token.
-    if matches!(decided, Err(Failure::Refused(_))) {
+    if !is_repeated && matches!(decided, Err(Failure::Refused(_))) {
         let _ = std::fs::remove_file(out);
     }
     output.show(&decided?, summary)

@@ -103,6 +103,7 @@ async fn close(options: &CloseOptions, client: &Client, output: &Output) -> Resu
             paper: None,
             what: format!("exam {exam} is closed"),
             done: true,
+            changed: false,
             first: None,
             request: None,
         };

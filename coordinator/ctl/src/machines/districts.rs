@@ -19,7 +19,7 @@ use crate::{
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum DistrictCommand {
-    /// Adds a district
+    /// Adds a district, unless it exists
     Add {
         /// Its name, unique in the state
         name: String,
@@ -53,7 +53,9 @@ pub(crate) async fn run(command: DistrictCommand, client: &Client, output: &Outp
     match command {
         DistrictCommand::Add { name } => {
             let body = DistrictName { name };
-            output.show(&client.call(AddDistrict { body }).await?, line)
+            let added = client.call(AddDistrict { body }).await?;
+            output.note_unless(added.changed);
+            output.show(&added, |added| line(&added.now))
         }
         DistrictCommand::Rename { district, name } => {
             let body = DistrictName { name };

@@ -74,6 +74,9 @@ pub(crate) async fn node(
 ) -> Result<(), Failure> {
     let folder = options.prepare()?;
     let made = client.call(InviteNode { body: asked.clone() }).await?;
+    if made.token.is_empty() {
+        return show_joined(&made, output);
+    }
     let invitation = invitation(&made, options.host, client).await?;
     show(&made, &invitation, "sudo pariksha-node setup", output)?;
     // An installation's LAN CA certifies IP addresses too, so no warning is needed if there is one.
@@ -93,7 +96,7 @@ pub(crate) async fn node(
 }
 
 pub(crate) async fn venues(
-    (name, district): (Option<String>, String),
+    (name, district, keep): (Option<String>, String, bool),
     venues: VenueOptions,
     options: InviteOptions,
     client: &Client,
@@ -104,6 +107,7 @@ pub(crate) async fn venues(
         district,
         venue: venues.venue,
         name,
+        keep,
         host: options.host,
         domain: venues.domain,
     };
@@ -114,6 +118,7 @@ pub(crate) async fn venues(
         )
         .await?;
     show_sheet(&all, venues.out.as_deref(), output)?;
+    output.note_unless(all.iter().any(|one| one.changed));
     if all.iter().any(|one| one.host.is_none()) {
         output.note("Without a host name, browsers will warn. If the exam servers are to have names, give this again with --domain.");
     }
@@ -137,7 +142,10 @@ fn show_sheet(all: &[NodeInvitation], out: Option<&Path>, output: &Output) -> Re
             "No invitation waits. parikshactl node list shows the exam servers.".into()
         });
     };
-    if let Some(file) = out {
+    let has_all = |file: &Path| {
+        fs::read_to_string(file).is_ok_and(|text| all.iter().all(|one| text.contains(&one.invitation)))
+    };
+    if let Some(file) = out.filter(|file| !has_all(file)) {
         let sheet = export::invitations::csv(all).map_err(|error| Failure::Other(error.to_string()))?;
         files::create_new(
             file,
@@ -167,8 +175,10 @@ fn show_sheet(all: &[NodeInvitation], out: Option<&Path>, output: &Output) -> Re
 fn put_on_stick(folder: &Path, node: &str, invitation: &str, output: &Output) -> Result<(), Failure> {
     let name = node.replace(|sign: char| !sign.is_alphanumeric() && sign != '-', "_");
     let file = folder.join(format!("{name}.{EXTENSION}"));
-    let written = store::whole_file::replace(&file, format!("{invitation}\n").as_bytes());
-    written.map_err(|error| Failure::file(&file, &error))?;
+    let text = format!("{invitation}\n");
+    if !files::holds(&file, text.as_bytes()) {
+        store::whole_file::replace(&file, text.as_bytes()).map_err(|error| Failure::file(&file, &error))?;
+    }
     output.note(&format!(
         "It is on the USB drive as {}. Whoever has it can join as this exam server.",
         file.display()
@@ -222,17 +232,26 @@ pub(crate) async fn replace_node(
             venue: old.venue,
             ..VenueOptions::default()
         };
-        return venues((Some(old.name), old.district), venue, options, client, output).await;
+        return venues(
+            (Some(old.name), old.district, false),
+            venue,
+            options,
+            client,
+            output,
+        )
+        .await;
     }
     let asked = MakeNodeToken {
         name: old.name,
         district: old.district,
+        keep: false,
     };
     node(asked, options, client, output).await
 }
 
 pub(crate) async fn coordinator(
     in_place_of: Option<u64>,
+    host: Option<String>,
     client: &Client,
     output: &Output,
 ) -> Result<(), Failure> {
@@ -247,7 +266,10 @@ pub(crate) async fn coordinator(
             .await?;
         output.note(&format!("Machine {id} was removed. If it still runs, stop it."));
     }
-    let made = client.call(InviteCoordinator {}).await?;
+    let made = client.call(InviteCoordinator { host }).await?;
+    if made.token.is_empty() {
+        return show_joined(&made, output);
+    }
     let invitation = invitation(&made, None, client).await?;
     show(
         &made,
@@ -282,7 +304,10 @@ impl InviteOptions {
             // Read the whole package before writing, because source and destination may be the same file.
             let bytes = fs::read(package).map_err(|error| Failure::file(package, &error))?;
             let copy = folder.join(package.file_name().unwrap_or_default());
-            store::whole_file::replace_public(&copy, &bytes).map_err(|error| Failure::file(&copy, &error))?;
+            if !files::holds(&copy, &bytes) {
+                store::whole_file::replace_public(&copy, &bytes)
+                    .map_err(|error| Failure::file(&copy, &error))?;
+            }
         }
         Ok(Some(folder))
     }
@@ -298,6 +323,17 @@ async fn invitation(
         .map_err(|_| Failure::Other("the main server's token cannot be read".into()))
 }
 
+/// Prints an empty line in place of an invitation, which `join` takes on a machine that has joined.
+fn show_joined(made: &JoinTokenMade, output: &Output) -> Result<(), Failure> {
+    output.note(
+        "This machine has joined, and needs no invitation. To put another in its place, use `replace`.",
+    );
+    output.note_unless(made.changed);
+    let all =
+        serde_json::json!({ "invitation": "", "id": made.id, "expires": null, "changed": made.changed });
+    output.show(&all, |_| String::new())
+}
+
 /// Prints only the invitation on stdout, so that it can be piped. The instructions go to stderr.
 fn show(
     made: &JoinTokenMade,
@@ -305,9 +341,9 @@ fn show(
     command: &str,
     output: &Output,
 ) -> Result<(), Failure> {
-    let all =
-        serde_json::json!({ "invitation": invitation.to_string(), "id": made.id, "expires": made.expires });
+    let all = serde_json::json!({ "invitation": invitation.to_string(), "id": made.id, "expires": made.expires, "changed": made.changed });
     output.show(&all, |_| invitation.to_string())?;
+    output.note_unless(made.changed);
     output.note(&format!(
         "It works once, until {}. On the new machine: {command}",
         times::shown(made.expires)

@@ -26,6 +26,8 @@ use crate::{
 pub(crate) enum NodeCommand {
     /// Makes the one-time invitation that `pariksha-node setup` takes
     ///
+    /// Repeating it shows the invitation that waits, or none once the exam server has joined.
+    ///
     /// With --venue or --all-venues, exam centres get their own pair of exam servers, and their candidates leave the district's.
     Invite {
         /// The exam server's name, e.g. mumbai-1. An exam centre's pair is named after it
@@ -34,6 +36,9 @@ pub(crate) enum NodeCommand {
         /// Its district, by name or number
         #[arg(long)]
         district: String,
+        /// Make a new invitation, so that the one that waits stops working
+        #[arg(long, requires = "name")]
+        new: bool,
         #[command(flatten)]
         venues: VenueOptions,
         #[command(flatten)]
@@ -93,7 +98,11 @@ pub(crate) enum NodeCommand {
 #[derive(Debug, Subcommand)]
 pub(crate) enum CoordinatorCommand {
     /// Makes the one-time invitation that `pariksha-coordinator setup` takes
-    Invite,
+    Invite {
+        /// The new machine's host name or address. Repeating the command then shows the invitation that waits, or none once it has joined
+        #[arg(long)]
+        host: Option<String>,
+    },
     /// Removes a lost machine of the main server, and invites its replacement
     ///
     /// This cannot be undone. --dry-run checks it first.
@@ -137,13 +146,24 @@ pub(crate) async fn node(command: NodeCommand, client: &Client, output: &Output)
         NodeCommand::Invite {
             name,
             district,
+            new,
             venues,
             carried,
         } => match name {
             Some(name) if !venues.names_any() => {
-                invitations::node(MakeNodeToken { name, district }, carried, client, output).await
+                invitations::node(
+                    MakeNodeToken {
+                        name,
+                        district,
+                        keep: !new,
+                    },
+                    carried,
+                    client,
+                    output,
+                )
+                .await
             }
-            name => invitations::venues((name, district), venues, carried, client, output).await,
+            name => invitations::venues((name, district, !new), venues, carried, client, output).await,
         },
         NodeCommand::Invitations { district, out } => {
             invitations::hand_out(district, out.as_deref(), client, output).await
@@ -227,7 +247,7 @@ pub(crate) async fn coordinator(
     output: &Output,
 ) -> Result<(), Failure> {
     match command {
-        CoordinatorCommand::Invite => invitations::coordinator(None, client, output).await,
+        CoordinatorCommand::Invite { host } => invitations::coordinator(None, host, client, output).await,
         CoordinatorCommand::Replace { id, dry_run: true }
         | CoordinatorCommand::Remove { id, dry_run: true } => {
             let consequence =
@@ -235,7 +255,9 @@ pub(crate) async fn coordinator(
             let id = CoordinatorId(id);
             dry_run::show(RemoveCoordinator { id }, &consequence, client, output).await
         }
-        CoordinatorCommand::Replace { id, .. } => invitations::coordinator(Some(id), client, output).await,
+        CoordinatorCommand::Replace { id, .. } => {
+            invitations::coordinator(Some(id), None, client, output).await
+        }
         CoordinatorCommand::List => {
             let rows = client.call(ListCoordinators {}).await?;
             output.show(&rows, |rows| coordinators(rows))

@@ -5,7 +5,10 @@ use std::path::{Path, PathBuf};
 use clap::Subcommand;
 use ops_api::{
     CaState, Trusted, ca_mark,
-    machines::members::{FinishCaReplacement, FollowCa, GetCa, RenewNode, ReplaceCa},
+    machines::{
+        Settled,
+        members::{FinishCaReplacement, FollowCa, GetCa, RenewNode, ReplaceCa},
+    },
 };
 use papers::plural::counted;
 use protocol::wire::renewal::RenewalRequest;
@@ -14,7 +17,7 @@ use crate::{
     client::Client,
     dry_run,
     failure::Failure,
-    files::{NewFile, read_input},
+    files::{NewFile, holds, read_input},
     output::{Output, table},
 };
 
@@ -60,7 +63,12 @@ pub(crate) async fn ca(command: CaCommand, client: &Client, output: &Output) -> 
         CaCommand::Finish { .. } => client.call(FinishCaReplacement {}).await?,
     };
     if let CaCommand::Show { out: Some(out) } = &command {
-        write(out, "-----BEGIN CERTIFICATE", &state.certificate)?;
+        let changed = !holds(out, state.certificate.as_bytes());
+        if changed {
+            write(out, "-----BEGIN CERTIFICATE", &state.certificate)?;
+        }
+        output.note_unless(changed);
+        return output.show(&Settled { now: state, changed }, |shown| text(&shown.now));
     }
     output.show(&state, text)?;
     if let CaCommand::Replace { .. } = command {

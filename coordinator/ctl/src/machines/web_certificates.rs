@@ -12,7 +12,10 @@ use clap::Subcommand;
 use link::{Validity, web::WebAuthority};
 use ops_api::{
     WebChain, WebRow,
-    machines::members::{ListWebCertificates, SetWebCertificate},
+    machines::{
+        Settled,
+        members::{ListWebCertificates, SetWebCertificate},
+    },
 };
 use store::whole_file;
 
@@ -82,7 +85,8 @@ pub(crate) async fn run(command: WebCommand, client: &Client, output: &Output) -
         WebCommand::Request { node } => output.data(request_of(named(&rows, &node)?)?.as_bytes()),
         WebCommand::Put { node, file } => {
             let row = put(&node, &read(&file)?, client).await?;
-            output.show(&row, |row| text(std::slice::from_ref(row)))
+            output.note_unless(row.changed);
+            output.show(&row, |row| text([&row.now]))
         }
         WebCommand::Renew { hook, ca, node } => {
             let ca = ca.map(|folder| open_ca(&folder)).transpose()?;
@@ -98,7 +102,7 @@ pub(crate) async fn run(command: WebCommand, client: &Client, output: &Output) -
             }
             let mut failures = Vec::new();
             // Continue after a failure, so that the other nodes still get their certificates.
-            for row in wanted {
+            for &row in &wanted {
                 let chain = request_of(row).and_then(|request| match &ca {
                     Some(ca) => ca.issue(request, Validity::lasting(now(), LASTS)).map_err(other),
                     None => by_hook(hook.as_deref().unwrap_or_default(), row, request),
@@ -112,7 +116,19 @@ pub(crate) async fn run(command: WebCommand, client: &Client, output: &Output) -
                     failures.concat()
                 )));
             }
-            output.show(&client.call(ListWebCertificates {}).await?, |rows| text(rows))
+            output.note_unless(!wanted.is_empty());
+            let settled = |now: WebRow| Settled {
+                changed: wanted.iter().any(|row| row.node == now.node),
+                now,
+            };
+            let all = Vec::from_iter(
+                client
+                    .call(ListWebCertificates {})
+                    .await?
+                    .into_iter()
+                    .map(settled),
+            );
+            output.show(&all, |all| text(all.iter().map(|row| &row.now)))
         }
         // This is handled by `run_offline`.
         WebCommand::Ca { .. } => Ok(()),
@@ -120,20 +136,31 @@ pub(crate) async fn run(command: WebCommand, client: &Client, output: &Output) -
 }
 
 pub(crate) fn make_ca(domain: &str, folder: &Path, output: &Output) -> Result<(), Failure> {
-    let ca = WebAuthority::generate(&domain.to_lowercase(), now())
-        .map_err(|error| Failure::Usage(error.to_string()))?;
-    let (key, certificate) = (folder.join(CA_KEY), folder.join(CA_CERTIFICATE));
-    if key.exists() {
-        return Err(Failure::Usage(format!(
-            "{} holds a web CA already, which is left as it is",
-            folder.display()
-        )));
+    let (domain, key, certificate) = (
+        domain.to_lowercase(),
+        folder.join(CA_KEY),
+        folder.join(CA_CERTIFICATE),
+    );
+    let changed = !key.exists();
+    if changed {
+        let ca = WebAuthority::generate(&domain, now()).map_err(|error| Failure::Usage(error.to_string()))?;
+        fs::create_dir_all(folder)
+            .and_then(|()| whole_file::create(&key, ca.key_pem().as_bytes()))
+            .and_then(|()| whole_file::replace_public(&certificate, ca.certificate_pem().as_bytes()))
+            .map_err(|error| Failure::file(folder, &error))?;
+    } else {
+        let held = open_ca(folder)?
+            .domain()
+            .unwrap_or_else(|| "another domain".to_owned());
+        if held != domain {
+            return Err(Failure::Usage(format!(
+                "{} holds a web CA already, which is left as it is: it is for {held}, and not for {domain}",
+                folder.display()
+            )));
+        }
     }
-    fs::create_dir_all(folder)
-        .and_then(|()| whole_file::create(&key, ca.key_pem().as_bytes()))
-        .and_then(|()| whole_file::replace_public(&certificate, ca.certificate_pem().as_bytes()))
-        .map_err(|error| Failure::file(folder, &error))?;
-    output.show(&serde_json::json!({ "certificate": certificate, "key": key }), |_| {
+    output.note_unless(changed);
+    output.show(&serde_json::json!({ "certificate": certificate, "key": key, "changed": changed }), |_| {
         format!(
             "Give {} to the halls' computers as a trusted root. Keep {} secret.\nThen: parikshactl web renew --ca {}",
             certificate.display(),
@@ -170,7 +197,7 @@ fn by_hook(hook: &str, row: &WebRow, request: &str) -> Result<String, Failure> {
 
 /// Uploads the certificates in `pem` for a node. Anything else in it, such as a private key, does not leave this
 /// machine.
-async fn put(node: &str, pem: &str, client: &Client) -> Result<WebRow, Failure> {
+async fn put(node: &str, pem: &str, client: &Client) -> Result<Settled<WebRow>, Failure> {
     let chain = link::web::certificates_in(pem).map_err(other)?;
     client
         .call(SetWebCertificate {
@@ -204,8 +231,8 @@ fn status(row: &WebRow) -> String {
     }
 }
 
-fn text(rows: &[WebRow]) -> String {
-    let rows = rows.iter().map(|row| {
+fn text<'a>(rows: impl IntoIterator<Item = &'a WebRow>) -> String {
+    let rows = rows.into_iter().map(|row| {
         vec![
             row.node.clone(),
             row.host.clone().unwrap_or_default(),

@@ -73,6 +73,7 @@ async fn invite(options: InviteOptions, client: &Client, output: &Output) -> Res
     };
     let made = client.call(InvitePortal { body }).await?;
     output.show(&made, |made| made.invitation.0.clone())?;
+    output.note_unless(made.changed);
     let objections = if made.takes_objections { "the" } else { "no" };
     output.note(&format!(
         "{} takes {objections} objections. Keep this invitation secret, and paste it when `pariksha-portal setup` asks for it",

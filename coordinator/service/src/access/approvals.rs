@@ -3,6 +3,7 @@
 
 pub(crate) mod countersign;
 mod declaration;
+mod repeated;
 pub(crate) mod requests;
 
 use cluster::keys::paper_key::paper_key;
@@ -60,6 +61,9 @@ pub(crate) async fn check_needs(
 /// Checks the preconditions of `act` and submits the caller's approval. It may be the first approval, the second, or
 /// the only one needed.
 pub(crate) async fn decide(service: &Service, caller: &Caller, act: Act) -> Result<Decided, ServiceError> {
+    if let Some(unchanged) = repeated::outcome(service, caller, &act)? {
+        return Ok(unchanged);
+    }
     check_needs(service, caller, &act, Confirmation::default()).await?;
     submit_checked(service, caller, act).await
 }
@@ -164,6 +168,7 @@ async fn propose(
         paper: facts.paper,
         what: service.zone().restate(&what),
         done,
+        changed: true,
         first,
         request: applied.await.ok().flatten(),
     })

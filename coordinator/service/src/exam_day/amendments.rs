@@ -70,6 +70,7 @@ impl Handler for ChangeSitting {
                 paper: None,
                 what,
                 done: true,
+                changed: false,
                 first: None,
                 request: None,
             });

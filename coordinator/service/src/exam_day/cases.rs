@@ -119,6 +119,7 @@ impl Handler for DismissCases {
             paper: None,
             what: what.await?,
             done: true,
+            changed: true,
             first: None,
             request: None,
         })

@@ -10,7 +10,10 @@ use std::collections::BTreeSet;
 use lists::application_file::Known;
 use ops_api::{
     DistrictRow, Permission,
-    machines::districts::{AddDistrict, ListDistricts, RenameDistrict},
+    machines::{
+        Settled,
+        districts::{AddDistrict, ListDistricts, RenameDistrict},
+    },
 };
 use protocol::ids::DistrictId;
 use state::{Command, Outcome, State};
@@ -36,12 +39,19 @@ impl Handler for ListDistricts {
 
 impl Handler for AddDistrict {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let is_asked = |row: &DistrictRow| row.name == self.body.name.trim();
+        if let Some(now) = service.centre.read(rows).into_iter().find(is_asked) {
+            return Ok(Settled { now, changed: false });
+        }
         let command = Command::AddDistrict { name: self.body.name };
         let Outcome::District(id) = service.propose(&caller, command).await? else {
             return Err(ServiceError::fault("adding a district gave an unexpected answer"));
         };
         let row = |state: &State| rows(state).into_iter().find(|row| row.id == id.0);
-        service.wait_until_applied(row).await
+        Ok(Settled {
+            now: service.wait_until_applied(row).await?,
+            changed: true,
+        })
     }
 }
 

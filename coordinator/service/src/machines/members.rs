@@ -1,54 +1,25 @@
-//! Nodes and coordinators: listing, inviting and removing them.
-
-use std::time::Duration;
+//! Nodes and coordinators: listing and removing them.
 
 use cluster::raft::MemberRole;
 use ops_api::{
-    ActKind, JoinTokenMade,
-    machines::members::{InviteCoordinator, InviteNode, ListNodes, RemoveCoordinator, RemoveNode},
+    ActKind,
+    machines::members::{ListNodes, RemoveCoordinator, RemoveNode},
 };
 use papers::plural;
-use protocol::{
-    hash::Hash,
-    ids::CoordinatorId,
-    wire::join::{JoinToken, Newcomer},
-};
+use protocol::{hash::Hash, ids::CoordinatorId};
 use state::{
-    Command, Needs, NewNewcomer, Outcome, SubjectCommand,
+    Command, Needs, SubjectCommand,
     departures::{Departure, DepartureCommand},
 };
 
-use super::ca;
 use crate::{
-    Caller, Handler, Remedy, Service, ServiceError,
-    exam_day::deliveries,
-    machines::{districts, logs::reconciliation},
+    Caller, Handler, Remedy, Service, ServiceError, exam_day::deliveries, machines::logs::reconciliation,
     query,
 };
-
-/// The lifetime of a join token. It leaves time to travel to the district.
-const TOKEN_LASTS: Duration = Duration::from_hours(7 * 24);
 
 impl Handler for ListNodes {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         Ok(service.centre.read(query::nodes))
-    }
-}
-
-impl Handler for InviteNode {
-    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        let district = districts::find(&service, &self.body.district)?;
-        let newcomer = NewNewcomer::NewNode {
-            name: self.body.name,
-            district,
-        };
-        token(&service, &caller, newcomer).await
-    }
-}
-
-impl Handler for InviteCoordinator {
-    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        token(&service, &caller, NewNewcomer::NewCoordinator).await
     }
 }
 
@@ -187,37 +158,4 @@ async fn require_majority_without(service: &Service, id: CoordinatorId) -> Resul
         )));
     }
     Ok(())
-}
-
-async fn token(
-    service: &Service,
-    caller: &Caller,
-    newcomer: NewNewcomer,
-) -> Result<JoinTokenMade, ServiceError> {
-    let secret: [u8; 16] = rand::random();
-    let expires = service.now().plus_ms(TOKEN_LASTS.as_millis() as i64);
-    let command = Command::MakeJoin {
-        newcomer,
-        secret_hash: JoinToken::secret_hash(&secret),
-        expires,
-    };
-    let Outcome::Join(newcomer) = service.propose(caller, command).await? else {
-        return Err(ServiceError::fault(
-            "making a join token gave an unexpected answer",
-        ));
-    };
-    let token = JoinToken {
-        newcomer,
-        secret,
-        ca_fingerprint: Hash(*ca::held(service)?.1.fingerprint().as_bytes()),
-    };
-    let id = match newcomer {
-        Newcomer::Node(id) => u64::from(id.0),
-        Newcomer::Coordinator(id) => id.0,
-    };
-    Ok(JoinTokenMade {
-        token: token.to_string(),
-        id,
-        expires: expires.0,
-    })
 }

@@ -24,7 +24,10 @@ use state::{
     sites::{InvitedNode, SiteCommand, VenueInvitation},
 };
 
-use super::ca;
+use super::{
+    ca,
+    join_tokens::{secret, waits_until},
+};
 use crate::{Caller, Handler, Remedy, Service, ServiceError, machines::districts, query::district_name};
 
 /// The lifetime of an invitation. It is long enough for one person to visit all of a district's venues.
@@ -81,6 +84,12 @@ impl Handler for InviteVenueNodes {
         }
         let mut all = waiting(&service, |site| sites.contains(&site))?;
         all.retain(|one| asked.name.as_ref().is_none_or(|name| one.node == name.trim()));
+        for one in &mut all {
+            one.changed = new
+                .iter()
+                .flat_map(|made| &made.nodes)
+                .any(|made| made.name == one.node);
+        }
         Ok(all)
     }
 }
@@ -182,7 +191,17 @@ fn invitation(
     };
     let mut nodes = Vec::new();
     if let Some(name) = &asked.name {
-        nodes.push((name.trim().to_owned(), host(name.trim(), None)));
+        let (name, wanted) = (name.trim(), host(name.trim(), None));
+        let is_as_asked = state.nodes_at(venue.site()).any(|(id, row)| {
+            let waits = || {
+                waits_until(service, state, Newcomer::Node(id), name).is_some()
+                    && invited_host(state, id) == wanted.as_ref()
+            };
+            row.name == name && (row.contact.is_some() || waits())
+        });
+        if !(asked.keep && is_as_asked) {
+            nodes.push((name.to_owned(), wanted));
+        }
     } else {
         for (id, row) in state
             .nodes_at(venue.site())
@@ -257,14 +276,6 @@ fn label(text: &str, chars_max: usize) -> String {
     label.trim_end_matches('-').to_owned()
 }
 
-fn secret(service: &Service, node: &str, expires: Instant) -> [u8; 16] {
-    let mac = service.cluster_key.mac(
-        "pariksha invitations of venues v1",
-        &format!("{}\n{node}", expires.0),
-    );
-    std::array::from_fn(|index| mac.as_bytes()[index])
-}
-
 fn invited_host(state: &State, node: NodeId) -> Option<&String> {
     state.hosts(Newcomer::Node(node))?.first()
 }
@@ -310,6 +321,7 @@ fn waiting(service: &Service, is_wanted: impl Fn(Site) -> bool) -> Result<Vec<No
                 invitation: invitation.to_string(),
                 host: invitation.host,
                 expires: expires.0,
+                changed: false,
             })
         };
         planned.filter_map(one).collect()

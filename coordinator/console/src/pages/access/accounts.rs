@@ -145,13 +145,16 @@ pub(crate) async fn list(cx: Context) -> PageResult {
 }
 
 pub(crate) async fn add(cx: Context) -> PageResult {
-    Ok(Reply::decided(
-        "",
-        &cx.call(AddAccount {
+    let decided = cx
+        .call(AddAccount {
             body: profile(&cx.form)?,
         })
-        .await?,
-    ))
+        .await?;
+    // Whoever fills in this form means a further person, who may be a namesake.
+    if !decided.changed {
+        return Err(ServiceError::bad_request(decided.what));
+    }
+    Ok(Reply::decided("", &decided))
 }
 
 pub(crate) async fn confirm(cx: Context) -> PageResult {

@@ -111,7 +111,7 @@ pub(crate) async fn add_district(cx: Context) -> PageResult {
         .await?;
     Ok(Reply::done(
         "",
-        t("machines.district_is_added_engineer").with("district", added.name),
+        t("machines.district_is_added_engineer").with("district", added.now.name),
     ))
 }
 
@@ -128,6 +128,7 @@ pub(crate) async fn invite(cx: Context) -> PageResult {
             body: MakeNodeToken {
                 name: cx.form.text("name"),
                 district: cx.form.text("district"),
+                keep: false,
             },
         })
         .await?;

@@ -56,6 +56,7 @@ pub(super) async fn correct(
             other.exam
         ),
         done: true,
+        changed: true,
         first: None,
         request: None,
         also: Vec::new(),

@@ -6,7 +6,10 @@ use std::sync::PoisonError;
 use link::web::{self, Request};
 use ops_api::{
     Alarm, AlarmKind, WebRow,
-    machines::members::{ListWebCertificates, SetWebCertificate},
+    machines::{
+        Settled,
+        members::{ListWebCertificates, SetWebCertificate},
+    },
 };
 use protocol::{
     hash::Hash,
@@ -14,7 +17,7 @@ use protocol::{
     time::Instant,
     wire::renewal::{URGENT_DAYS, days_until},
 };
-use state::Command;
+use state::{Command, State};
 
 use crate::{Caller, Handler, Remedy, Service, ServiceError, machines::districts::place::node_place};
 
@@ -47,19 +50,19 @@ impl Handler for SetWebCertificate {
         if Instant::from(request.answered_by(&chain).map_err(refused)?.not_after) <= service.now() {
             return Err(refused("it has ended".into()));
         }
-        service
-            .propose(
-                &caller,
-                Command::SetWebCertificate {
-                    node,
-                    chain: chain.clone(),
-                },
-            )
-            .await?;
-        service
-            .wait_until_applied(|state| (state.web(node)?.chain == chain).then_some(()))
-            .await?;
-        Ok(its_row()?.1)
+        let is_held = |state: &State| (state.web(node)?.chain == chain).then_some(());
+        let changed = service.centre.read(is_held).is_none();
+        if changed {
+            let chain = chain.clone();
+            service
+                .propose(&caller, Command::SetWebCertificate { node, chain })
+                .await?;
+            service.wait_until_applied(is_held).await?;
+        }
+        Ok(Settled {
+            now: its_row()?.1,
+            changed,
+        })
     }
 }
 

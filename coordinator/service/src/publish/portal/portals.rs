@@ -60,12 +60,15 @@ impl Handler for InvitePortal {
         if !new.is_offline {
             Client::new(&service.cluster_key, &new)?;
         }
-        service
-            .propose(&caller, command(PortalCommand::SetPortal(new.clone())))
-            .await?;
-        service
-            .wait_until_applied(|state| state.portal_board().portals.contains(&new).then_some(()))
-            .await?;
+        let changed = !held.contains(&new);
+        if changed {
+            service
+                .propose(&caller, command(PortalCommand::SetPortal(new.clone())))
+                .await?;
+            service
+                .wait_until_applied(|state| state.portal_board().portals.contains(&new).then_some(()))
+                .await?;
+        }
         let invitation = Invitation {
             url: url.clone(),
             board_key: service.cluster_key.board_key().public(),
@@ -76,6 +79,7 @@ impl Handler for InvitePortal {
             url,
             invitation: Secret(invitation.to_string()),
             takes_objections: new.takes_objections,
+            changed,
         })
     }
 }

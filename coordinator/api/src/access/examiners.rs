@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     Decided, Operation, PaperRow,
-    access::accounts,
+    access::{accounts, tokens},
     exam_day::{amendments, overview},
     machines::{districts, lan, one_pc},
     operation::operations,
@@ -29,6 +29,10 @@ pub const OPERATIONS: &[&str] = &[
     lan::GetLan::SPEC.name,
     one_pc::GetInstallation::SPEC.name,
     districts::ListDistricts::SPEC.name,
+    // Her tokens.
+    tokens::ListTokens::SPEC.name,
+    tokens::AddOwnToken::SPEC.name,
+    tokens::RemoveToken::SPEC.name,
     // Her tests.
     ListTests::SPEC.name,
     FindTest::SPEC.name,

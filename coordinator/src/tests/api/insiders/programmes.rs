@@ -9,6 +9,7 @@ mod marks;
 mod people;
 mod progress;
 mod rounds;
+mod tokens;
 
 use serde_json::json;
 use state::examiners::ExaminerId;

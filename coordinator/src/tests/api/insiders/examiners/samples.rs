@@ -9,8 +9,8 @@ use super::{
     targets::{Stage, Target, later},
 };
 
-/// These name nothing, and end the session that the other requests need.
-pub(super) const OWN_ACCOUNT: [&str; 2] = ["ChangePassword", "SignOut"];
+/// These name no test, and change the sessions and tokens that the other requests need.
+pub(super) const OWN_ACCOUNT: [&str; 4] = ["AddOwnToken", "ChangePassword", "RemoveToken", "SignOut"];
 
 #[derive(Debug)]
 pub(super) struct Request {
@@ -59,7 +59,7 @@ fn stage(operation: &str) -> Stage {
     match operation {
         "AddLatecomers" | "ChangeSitting" | "CorrectRegistration" | "CountBank" | "DrawPapers" | "ExportPaper"
         | "FindCandidates" | "GetCandidate" | "FindTest" | "GetCaller" | "GetExam" | "GetInstallation" | "GetLan" | "HideExam" | "ImportPaper"
-        | "ListBanks" | "ListDistricts" | "ListExams" | "ListPapers" | "ListSittings" | "ListSlips" | "ListTests"
+        | "ListBanks" | "ListDistricts" | "ListExams" | "ListPapers" | "ListSittings" | "ListSlips" | "ListTests" | "ListTokens"
         | "PreviewChange" | "PreviewDraw" | "RegisterAgain" | "RegisterNames" | "RenewSlip" | "RenewSlips"
         | "ReplacePaper" | "SetColleagues" | "SetTestOptions" | "StartNow" => Stage::Planned,
         "GetBank" | "ListDraws" | "ReadBank" | "SaveBank" | "TracePaper" => Stage::Drawn,

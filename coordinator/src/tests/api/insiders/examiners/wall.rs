@@ -1,6 +1,7 @@
-//! Every operation and every address of the console, called by an examiner about what is not hers.
+//! Every operation and every address of the console, called by an examiner or her tokens about what is not hers.
 
 mod programmes;
+mod tokens;
 
 use std::net::{SocketAddr, TcpListener};
 
@@ -11,15 +12,22 @@ use ops_api::{
 };
 use protocol::audit::AuditOutcome;
 
+use self::tokens::{Tokens, is_withheld};
 use super::{
     super::board::{Board, PAPER, Reply},
     ESHA, FARID, Held,
-    samples::{Request, for_examiners, requests},
+    samples::{OWN_ACCOUNT, Request, for_examiners, requests},
     targets::{Stage, Target, Targets},
 };
 use crate::harness::Cluster;
 
 const ROUTES: &str = include_str!("../../../../../console/src/routes.rs");
+
+const ESHAS: Tokens = Tokens {
+    writer: "esha-app",
+    reader: "esha-copy",
+};
+const FARIDS_TOKEN: &str = "farid-app";
 
 const TITLE: &str = "Hidden title";
 /// Parts of the title, the people and the questions of Esha's tests and of the board's exam.
@@ -39,12 +47,14 @@ async fn exam_of(board: &Board) -> Target {
     Target::of(held, "1v1")
 }
 
-/// Counts the audit log's entries of what an examiner has done, for herself or for a programme.
+/// Counts the audit log's entries of what an examiner or a token has done, for any owner.
 fn deeds(board: &Board, who: &str) -> usize {
     board.read(|state| {
         let all = state.audit_from(1);
-        all.filter(|entry| entry.by.split(' ').nth(1) == Some(who) && entry.outcome != AuditOutcome::Refused)
-            .count()
+        all.filter(|entry| {
+            entry.by.split([' ', '#']).nth(1) == Some(who) && entry.outcome != AuditOutcome::Refused
+        })
+        .count()
     })
 }
 
@@ -87,7 +97,8 @@ async fn intrude(
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_examiner_is_refused_every_operation_that_is_not_on_her_list() {
-    let board = Board::with_examiners().await;
+    let mut board = Board::with_examiners().await;
+    ESHAS.make(&mut board, ESHA, "").await;
     let targets = [
         exam_of(&board).await,
         board.target(ESHA, TITLE, Stage::Closed).await,
@@ -96,7 +107,8 @@ async fn an_examiner_is_refused_every_operation_that_is_not_on_her_list() {
     let listed = [OPERATIONS, TRAINERS_OPERATIONS].concat();
     others.retain(|spec| spec.permission != Permission::Anyone && !listed.contains(&spec.name));
     for spec in others {
-        for (who, target) in [(FARID, &targets[0]), (FARID, &targets[1]), (ESHA, &targets[1])] {
+        let about_hers = [FARID, ESHA, ESHAS.writer, ESHAS.reader].map(|who| (who, &targets[1]));
+        for (who, target) in about_hers.into_iter().chain([(FARID, &targets[0])]) {
             let request = Request {
                 spec,
                 path: target.fill(spec.path),
@@ -111,13 +123,22 @@ async fn an_examiner_is_refused_every_operation_that_is_not_on_her_list() {
             assert!(why.starts_with(status), "{request:?}: {why}");
         }
     }
+    for spec in specs()
+        .into_iter()
+        .filter(|spec| OWN_ACCOUNT.contains(&spec.name))
+    {
+        let request = requests(spec, &targets[1], &targets[1]).swap_remove(0);
+        assert_eq!(ESHAS.send(&board, &request).await.1, [""; 0]);
+    }
     assert_eq!(deeds(&board, FARID), 0);
     board.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn what_succeeds_for_the_owner_finds_nothing_for_another_examiner_or_in_an_exam() {
-    let board = Board::with_examiners().await;
+    let mut board = Board::with_examiners().await;
+    ESHAS.make(&mut board, ESHA, "").await;
+    board.add_token(FARID, "", (FARIDS_TOKEN, false)).await;
     let exam = exam_of(&board).await;
     board.add_uncalled_portal().await;
     let (mut all_hers, mut all_his) = (Targets::new(ESHA, TITLE), Targets::new(FARID, "Own"));
@@ -137,18 +158,36 @@ async fn what_succeeds_for_the_owner_finds_nothing_for_another_examiner_or_in_an
                     faults.push(format!("{}: no test of Farid's reached {stage:?}", spec.name));
                 }
             }
-            for target in [&hers, &exam] {
-                faults.extend(intrude(&board, FARID, target, |named| build(named, named)).await);
-                if let Some(his) = &his {
-                    faults.extend(intrude(&board, FARID, target, |named| build(his, named)).await);
+            for who in [FARID, FARIDS_TOKEN] {
+                for target in [&hers, &exam] {
+                    faults.extend(intrude(&board, who, target, |named| build(named, named)).await);
+                    if let Some(his) = &his {
+                        faults.extend(intrude(&board, who, target, |named| build(his, named)).await);
+                    }
                 }
             }
-            if let Err(why) = own.send(&board, ESHA).await {
-                faults.push(format!("{own:?} fails for its owner: {why}"));
+            let (by_token, found) = ESHAS.send(&board, &own).await;
+            faults.extend(found);
+            if let Some(why) = by_token.as_ref().err().filter(|_| !is_withheld(spec)) {
+                faults.push(format!("{own:?} fails for its owner's token: {why}"));
             }
+            let mut by_owner = own.send(&board, ESHA).await;
+            // Some changes can be made only once, so the owner then makes hers in another test.
+            if by_owner.is_err()
+                && by_token.is_ok()
+                && let Some(next) = all_hers.get(&board, spec, stage).await
+            {
+                by_owner = build(&next, &next).send(&board, ESHA).await;
+            }
+            faults.extend(
+                by_owner
+                    .err()
+                    .map(|why| format!("{own:?} fails for its owner: {why}")),
+            );
         }
     }
     assert!(faults.is_empty(), "{}", faults.join("\n\n"));
+    ESHAS.check_audit(&board);
     board.stop().await;
 }
 

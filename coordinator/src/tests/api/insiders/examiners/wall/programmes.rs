@@ -1,5 +1,5 @@
 //! Every operation and every address of the console, called by a programme's manager and trainer, by its other trainer,
-//! and by the manager of another programme.
+//! by the manager of another programme, and with their tokens.
 
 use std::{collections::BTreeSet, net::TcpListener};
 
@@ -10,7 +10,11 @@ use ops_api::{
 };
 use serde_json::json;
 
-use super::{TITLE, console_routes, deeds, intrude, leak, visit};
+use super::{
+    TITLE, console_routes, deeds, intrude, leak,
+    tokens::{Tokens, is_withheld},
+    visit,
+};
 use crate::{
     harness::Cluster,
     tests::api::insiders::{
@@ -30,6 +34,15 @@ const TARA: &str = "tara";
 const UMA: &str = "uma";
 /// The manager of another programme.
 const OJAS: &str = "ojas";
+
+const OF_FLN: Tokens = Tokens {
+    writer: "fln-app",
+    reader: "fln-copy",
+};
+/// A token of the other programme.
+const OF_ICT: &str = "ict-app";
+/// A token that acts for the manager herself, and so not for her programme.
+const MEERAS_OWN: &str = "meera-app";
 
 const LIST: &str =
     "ID,Name,District,Trainer\n1,Gita Gore,mumbai,tara\n2,Hari Hande,mumbai,tara\n3,Isha Iyer,mumbai,uma\n";
@@ -111,10 +124,10 @@ async fn plan(board: &Board, bank: &(u32, String), round: &str, time: &str) -> T
     }
 }
 
-/// Returns an operation's requests, and for one whose path names nothing also those with the parameter `programme`.
+/// Returns an operation's requests, and for a list that takes the parameter `programme` also those with it.
 fn all_requests(spec: Spec, own: &Target, named: &Target) -> Vec<Request> {
     let mut all = requests(spec, own, named);
-    if !spec.path.contains('{') && spec.method == Method::Get {
+    if !spec.path.contains('{') && spec.method == Method::Get && spec.parameters.contains(&"programme") {
         let more = requests(spec, own, named).into_iter().map(|mut request| {
             let sign = if request.path.contains('?') { '&' } else { '?' };
             request.path = format!("{}{sign}programme={}", request.path, own.programme);
@@ -131,6 +144,7 @@ fn is_barred(why: &str) -> bool {
     why.starts_with("403")
         || why.contains("not yours")
         || why.contains("cannot do this")
+        || why.contains("a token appoints nobody")
         || unknown.iter().any(|words| why.contains(words))
 }
 
@@ -168,18 +182,23 @@ async fn each_operation_reaches_a_programme_only_for_its_manager_and_a_group_onl
     let mut board = Board::with_paper(PAPER).await;
     let targets = Box::pin(set_up(&mut board)).await;
     let own = board.target(MEERA, "Her own", Stage::Planned).await;
+    OF_FLN.make(&mut board, MEERA, "?programme=fln").await;
+    board.add_token(OJAS, "?programme=ict", (OF_ICT, false)).await;
+    board.add_token(MEERA, "", (MEERAS_OWN, false)).await;
     let (mut faults, mut all) = (Vec::new(), specs());
     all.retain(|spec| spec.permission != Permission::Anyone && !OWN_ACCOUNT.contains(&spec.name));
     let is_examiners =
         |spec: &Spec| OPERATIONS.contains(&spec.name) || TRAINERS_OPERATIONS.contains(&spec.name);
     let (listed, others): (Vec<_>, Vec<_>) = all.into_iter().partition(is_examiners);
-    for (spec, who) in others.into_iter().zip([MEERA, TARA].into_iter().cycle()) {
+    for (spec, person) in others.into_iter().zip([MEERA, TARA].into_iter().cycle()) {
         let request = requests(spec, &targets[0], &targets[0]).swap_remove(0);
-        let reply = request.send(&board, who).await;
-        let is_refused = reply
-            .as_ref()
-            .is_err_and(|why| why.starts_with("403") || why.starts_with("401"));
-        faults.extend((!is_refused).then(|| format!("{request:?} by {who} gets {reply:?}")));
+        for who in [person, OF_FLN.writer, OF_FLN.reader] {
+            let reply = request.send(&board, who).await;
+            let is_refused = reply
+                .as_ref()
+                .is_err_and(|why| why.starts_with("403") || why.starts_with("401"));
+            faults.extend((!is_refused).then(|| format!("{request:?} by {who} gets {reply:?}")));
+        }
     }
     // A planned test has little to read, but takes changes that a closed one refuses anyway.
     let changes = listed.iter().filter(|spec| spec.method != Method::Get);
@@ -187,7 +206,9 @@ async fn each_operation_reaches_a_programme_only_for_its_manager_and_a_group_onl
     for (target, spec) in listed.iter().map(|spec| (&targets[0], *spec)).chain(planned) {
         for (place, request) in all_requests(spec, target, target).into_iter().enumerate() {
             let build = |path: &Target, body: &Target| all_requests(spec, path, body).swap_remove(place);
-            faults.extend(intrude(&board, OJAS, target, |named| build(named, named)).await);
+            for who in [OJAS, OF_ICT, MEERAS_OWN] {
+                faults.extend(intrude(&board, who, target, |named| build(named, named)).await);
+            }
             // The manager cannot carry anything from the programme into a test of her own.
             if spec.method != Method::Get && build(&own, &own).body != build(&own, target).body {
                 let reply = build(&own, target).send(&board, MEERA).await;
@@ -201,20 +222,35 @@ async fn each_operation_reaches_a_programme_only_for_its_manager_and_a_group_onl
             faults.extend(as_trainer(&board, TARA, &request).await);
         }
     }
-    // The manager comes last, because her requests change the tests. She reads before she changes anything.
-    let mut hers = listed;
-    hers.retain(|spec| spec.path.contains('{'));
-    hers.sort_by_key(|spec| spec.method != Method::Get);
-    for spec in hers {
-        for request in requests(spec, &targets[0], &targets[0]) {
-            let reply = request.send(&board, MEERA).await;
-            if reply.as_ref().is_err_and(|why| is_barred(why)) != NOT_FOR_PROGRAMMES.contains(&spec.name) {
-                faults.push(format!("{request:?} by the manager gets {reply:?}"));
+    // The manager comes last, because her requests change the tests.
+    faults.extend(Box::pin(as_manager(&board, listed, &targets[0])).await);
+    assert!(faults.is_empty(), "{}", faults.join("\n\n"));
+    OF_FLN.check_audit(&board);
+    board.stop().await;
+}
+
+/// Returns the faults of the replies to the manager and to the programme's tokens. They read before they change anything.
+async fn as_manager(board: &Board, mut listed: Vec<Spec>, target: &Target) -> Vec<String> {
+    let mut faults = Vec::new();
+    listed.sort_by_key(|spec| spec.method != Method::Get);
+    for spec in listed {
+        let is_for_programmes = !NOT_FOR_PROGRAMMES.contains(&spec.name);
+        for request in requests(spec, target, target) {
+            let (reply, found) = OF_FLN.send(board, &request).await;
+            faults.extend(found);
+            if reply.as_ref().is_err_and(|why| is_barred(why)) == (is_for_programmes && !is_withheld(spec)) {
+                faults.push(format!("{request:?} by the programme's token gets {reply:?}"));
+            }
+            // Unlike a token, the manager acts for herself unless her request names the programme.
+            if spec.path.contains('{') {
+                let reply = request.send(board, MEERA).await;
+                if reply.as_ref().is_err_and(|why| is_barred(why)) == is_for_programmes {
+                    faults.push(format!("{request:?} by the manager gets {reply:?}"));
+                }
             }
         }
     }
-    assert!(faults.is_empty(), "{}", faults.join("\n\n"));
-    board.stop().await;
+    faults
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

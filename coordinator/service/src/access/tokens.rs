@@ -141,6 +141,7 @@ impl Handler for RemoveToken {
             paper: None,
             what,
             done: true,
+            changed: true,
             first: None,
             request: None,
             also: Vec::new(),

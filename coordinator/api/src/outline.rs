@@ -11,6 +11,7 @@ mod keys;
 mod labels;
 mod line;
 pub mod people;
+pub mod preparation;
 pub mod programmes;
 pub mod results;
 pub mod sittings;

@@ -7,6 +7,7 @@ use ops_api::{
 use protocol::wording::and_more;
 
 use crate::{
+    failure::Failure,
     output::{Output, printable, quoted, table},
     times,
 };
@@ -39,6 +40,13 @@ pub(crate) fn note(outline: &Outline, output: &Output) {
         output.note(&text(outline));
     }
     warn_script(outline, output);
+}
+
+/// Prints an outline as a command's result, or `value` and the outline's warnings with `--json`.
+pub(crate) fn show(value: &impl serde::Serialize, outline: &Outline, output: &Output) -> Result<(), Failure> {
+    output.show(value, |_| text(outline))?;
+    warn_script(outline, output);
+    Ok(())
 }
 
 /// With `--json`, prints an outline's warnings on stderr, because a script's log must show them too.

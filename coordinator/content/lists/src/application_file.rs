@@ -17,6 +17,7 @@ mod clashes;
 mod contradictions;
 mod interpret;
 mod interpretation;
+mod outline;
 mod patch;
 mod people;
 mod send;

@@ -57,9 +57,7 @@ impl<'a> Approver<'a> {
         let shown: ActPreview = preview.clone().into();
         if self.is_dry_run {
             self.output.note("this was a dry run: nothing was approved");
-            let words = outline::act(&shown);
-            self.output.show(&shown, |_| outline::text(&words))?;
-            outline::warn_script(&words, self.output);
+            outline::show(&shown, &outline::act(&shown), self.output)?;
             return Ok(None);
         }
         self.show(&shown)?;

@@ -2,14 +2,13 @@
 //! write, verify and re-upload the board's copy of them.
 
 mod arguments;
-mod differences;
 pub(crate) mod download;
 mod exceptions;
 pub(crate) mod folder;
 mod outcome;
 mod signing;
 mod take_back;
-pub(crate) mod view;
+mod view;
 
 use std::path::Path;
 

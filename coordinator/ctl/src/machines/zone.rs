@@ -1,6 +1,6 @@
 //! `parikshactl zone`: the time zone in which people read and type every time.
 
-use ops_api::machines::zone::{NewZone, PreviewZone, SetZone, ZonePreview};
+use ops_api::machines::zone::{NewZone, PreviewZone, SetZone};
 use protocol::{time::Instant, zone::Zone};
 
 use crate::{
@@ -40,24 +40,4 @@ pub(crate) async fn run(command: ZoneCommand, client: &Client, output: &Output) 
         return Ok(());
     }
     output.show(&approver.approve(SetZone { body }).await?, summary)
-}
-
-pub(crate) fn preview(preview: &ZonePreview) -> String {
-    let mut lines = vec![format!(
-        "The time zone changes from {} to {}. No sitting moves: its time is only written differently.",
-        preview.from, preview.to
-    )];
-    lines.extend(preview.sittings.iter().map(|one| {
-        let codes = if one.has_new_hall_codes {
-            "; its hall codes change"
-        } else {
-            ""
-        };
-        format!("  {}: {} becomes {}{codes}", one.title, one.before, one.after)
-    }));
-    lines.extend((preview.more_sittings > 0).then(|| format!("  and {} more", preview.more_sittings)));
-    lines.extend((!preview.reprint.is_empty()).then(|| "Print again:".to_owned()));
-    lines.extend(preview.reprint.iter().map(|line| format!("  {line}")));
-    let lines: Vec<_> = lines.iter().map(|line| printable(line)).collect();
-    lines.join("\n")
 }

@@ -169,7 +169,10 @@ async fn allot(mut options: AllotOptions, client: &Client, output: &Output) -> R
         view::warn_of_seed(options.seed, first, output);
     }
     for one in &all {
-        warn_of_allotment(one, output);
+        crate::outline::warn_script(&ops_api::outline::preparation::seats(one), output);
+        if !one.unseated.is_empty() {
+            output.warn(&format!("not everybody has a seat in {}; mend the reasons and draw again, which seats only the others", one.exam));
+        }
     }
     if !options.venue.is_empty() && all.iter().any(|one| !one.unseated.is_empty()) {
         output.note("the draw kept to the exam centres that you named; name more with --venue");
@@ -208,27 +211,6 @@ async fn draw(options: &AllotOptions, client: &Client) -> Result<Vec<Allotment>,
         client.call(PreviewJointAllotment { body }).await
     } else {
         client.call(AllotJointly { body }).await
-    }
-}
-
-fn warn_of_allotment(allotment: &Allotment, output: &Output) {
-    let exam = &allotment.exam;
-    let unseated: usize = allotment
-        .unseated
-        .iter()
-        .map(|group| group.candidates.count)
-        .sum();
-    if unseated > 0 {
-        output.warn(&format!(
-            "{} no seat in {exam}; mend the reasons and draw again, which seats only them",
-            counted(unseated, "candidate gets", "candidates get")
-        ));
-    }
-    if allotment.outdated_cards > 0 {
-        output.warn(&format!(
-            "{} the new seat; make those again",
-            counted(allotment.outdated_cards, "admit card lacks", "admit cards lack")
-        ));
     }
 }
 
@@ -286,7 +268,7 @@ pub(crate) async fn download(
     path: &Path,
     client: &Client,
 ) -> Result<(), Failure> {
-    if table_file::is_wanted(path) {
+    if table_file::is_workbook(path)? {
         return table_file::save(&mut client.download(request).await?, Layout::Table, path).await;
     }
     if is_codes_file(path) {

@@ -2,19 +2,11 @@
 
 use std::path::PathBuf;
 
-use ops_api::programmes::list::{ChangedPerson, ExportList, ImportList, ListChanges};
+use ops_api::programmes::list::{ExportList, ImportList, ListChanges};
 use papers::plural::counted;
-use protocol::wording::{and_more, first_few};
 
-use crate::{
-    client::Client,
-    failure::Failure,
-    files,
-    output::{Output, printable, table},
-};
+use crate::{client::Client, failure::Failure, files, outline, output::Output, table_file};
 
-/// How many people of each kind of change, and how many new trainers, are printed.
-const PRINTED_MAX: usize = 10;
 /// The size of a full list in which every text has its maximum length.
 const FILE_BYTES_MAX: usize = 256 << 20;
 
@@ -43,7 +35,7 @@ pub(crate) struct ExportOptions {
 
 pub(super) async fn import(options: ImportOptions, client: &Client, output: &Output) -> Result<(), Failure> {
     let mut request = ImportList {
-        programme: options.programme,
+        programme: options.programme.clone(),
         confirmed: false,
         preview: None,
         body: files::read_input(&options.file)?.into(),
@@ -51,12 +43,7 @@ pub(super) async fn import(options: ImportOptions, client: &Client, output: &Out
     let mut found = output
         .spin("reading the list", client.call(request.clone()))
         .await?;
-    for line in changes(&found) {
-        output.note(&line);
-    }
-    for warning in &found.warnings {
-        output.warn(&printable(warning));
-    }
+    outline::note(&ops_api::outline::programmes::list(&found), output);
     if !(found.is_imported || options.dry_run) {
         let question = "Import this list?";
         if !options.yes && found.warnings.is_empty() && !output.agreed(question) {
@@ -70,62 +57,10 @@ pub(super) async fn import(options: ImportOptions, client: &Client, output: &Out
         (request.confirmed, request.preview) = (true, Some(found.preview));
         found = output.spin("importing the list", client.call(request)).await?;
     }
-    output.show(&found, summary)
+    output.show(&found, |found| summary(&options.programme, found))
 }
 
-fn changes(found: &ListChanges) -> Vec<String> {
-    let cells = found.districts.iter().map(|one| {
-        let counts = [one.people, one.trainers, one.groups].map(|count| count.to_string());
-        std::iter::once(one.name.clone()).chain(counts).collect()
-    });
-    let mut lines = found.notes.clone();
-    for (kind, people) in found.kinds().into_iter().filter(|(_, people)| people.count > 0) {
-        lines.push(format!("{} {kind}:", people.count));
-        lines.extend(people.first.iter().take(PRINTED_MAX).map(person));
-        lines.extend(
-            (people.count > PRINTED_MAX).then(|| format!("  {}", and_more(people.count - PRINTED_MAX))),
-        );
-    }
-    if !found.new_trainers.is_empty() {
-        let count = counted(
-            found.new_trainers.len(),
-            "trainer gets an account",
-            "trainers get accounts",
-        );
-        lines.push(format!(
-            "{count}: {}",
-            first_few(&found.new_trainers, PRINTED_MAX)
-        ));
-    }
-    if !found.known_trainers.is_empty() {
-        lines.push(format!(
-            "With an account already: {}",
-            found.known_trainers.join(", ")
-        ));
-    }
-    let districts = table(&["district", "people", "trainers", "groups"], cells);
-    lines
-        .iter()
-        .map(|line| printable(line))
-        .chain([districts])
-        .collect()
-}
-
-fn person(one: &ChangedPerson) -> String {
-    let values = one
-        .values
-        .iter()
-        .map(|value| format!("; {}: `{}` → `{}`", value.column, value.old, value.new));
-    format!(
-        "  {}  {} ({}){}",
-        one.id,
-        one.name,
-        one.group,
-        values.collect::<Vec<_>>().concat()
-    )
-}
-
-fn summary(found: &ListChanges) -> String {
+fn summary(programme: &str, found: &ListChanges) -> String {
     let people = counted(found.people, "person", "people");
     if !found.changes_anything() {
         return format!("The list equals this file already. It has {people}.");
@@ -139,16 +74,13 @@ fn summary(found: &ListChanges) -> String {
         (false, _) => format!("This was a dry run. The list would have {counts}."),
         (true, true) => format!("The list has {counts}."),
         (true, false) => format!(
-            "The list has {counts}.\nFetch the new trainers' invitations with: parikshactl programme invitations"
+            "The list has {counts}.\nFetch the new trainers' invitations with: parikshactl programme invitations {programme} --out invitations.csv"
         ),
     }
 }
 
 pub(super) async fn export(options: ExportOptions, client: &Client, output: &Output) -> Result<(), Failure> {
-    let is_workbook = options
-        .out
-        .extension()
-        .is_some_and(|own| own.eq_ignore_ascii_case("xlsx"));
+    let is_workbook = table_file::is_workbook(&options.out)?;
     let request = ExportList {
         programme: options.programme,
         format: Some(if is_workbook { "xlsx" } else { "csv" }.to_owned()),

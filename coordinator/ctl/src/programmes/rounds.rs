@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use ops_api::{
     Operation,
+    outline::programmes as wording,
     prepare::class_tests::ClassQuestions,
     programmes::planning::{
         CancelRound, GetPlanning, MoveRound, NewRepeat, NewRound, PlanRound, PlanRoundFromFile, RepeatRound,
@@ -14,7 +15,6 @@ use ops_api::{
     },
 };
 use papers::plural::counted;
-use protocol::wording::and_more;
 
 pub(crate) use self::arguments::RoundCommand;
 use self::arguments::{Confirming, PlanOptions, RepeatOptions, RoundOptions, Which};
@@ -22,7 +22,8 @@ use super::{marks, progress};
 use crate::{
     client::Client,
     failure::Failure,
-    output::{Output, printable, table},
+    outline,
+    output::Output,
     prepare::{class_tests::create, papers::test_banks},
     times,
 };
@@ -193,13 +194,10 @@ impl Run<'_> {
             None => output.list("look at these:", &plan.file_warnings),
         }
         if self.confirming.dry_run {
-            output.show(&plan, described)?;
+            outline::show(&plan, &wording::round(&plan), output)?;
         } else {
-            output.note(&described(&plan));
+            outline::note(&wording::round(&plan), output);
         }
-        plan.warnings
-            .iter()
-            .for_each(|warning| output.warn(&printable(warning)));
         if !plan.refusals.is_empty() {
             return Err(Failure::conflict(format!(
                 "nothing was {}: {}",
@@ -262,57 +260,4 @@ fn size(plan: &RoundPlan) -> String {
         counted(plan.people, "person", "people"),
     );
     format!("{tests} for {people}")
-}
-
-fn described(plan: &RoundPlan) -> String {
-    let mut lines = vec![format!("Round {}, {}: {}", plan.round, plan.title, size(plan))];
-    if !plan.questions.is_empty() {
-        lines.push(format!("Questions: {}", plan.questions));
-        lines.push(match plan.unsupervised_until {
-            Some(until) => format!(
-                "Time: {} minutes, unsupervised, and open until {}",
-                plan.minutes,
-                times::shown(until)
-            ),
-            None => format!(
-                "Time: {} minutes, and {} of grace",
-                plan.minutes, plan.grace_minutes
-            ),
-        });
-    }
-    if plan.opened > 0 {
-        lines.push(format!(
-            "{} as before",
-            counted(
-                plan.opened,
-                "test has opened, and stays",
-                "tests have opened, and stay"
-            )
-        ));
-    }
-    if plan.awaited > 0 {
-        lines.push("Left out, because their marks are still awaited:".into());
-        lines.extend(
-            plan.awaited_names
-                .iter()
-                .map(|(number, name)| format!("  {number}  {name}")),
-        );
-        let more = plan.awaited as usize - plan.awaited_names.len();
-        lines.extend((more > 0).then(|| format!("  {}", and_more(more))));
-    }
-    let rows = plan.starts.iter().map(|one| {
-        vec![
-            times::shown(one.opens),
-            one.slot.clone(),
-            one.tests.to_string(),
-            one.people.to_string(),
-        ]
-    });
-    let starts = (!plan.starts.is_empty()).then(|| table(&["opens", "slot", "tests", "people"], rows));
-    lines
-        .iter()
-        .map(|line| printable(line))
-        .chain(starts)
-        .collect::<Vec<_>>()
-        .join("\n")
 }

@@ -2,13 +2,10 @@
 
 use ops_api::programmes::{
     charter::{GetProgramme, ProgrammeRow},
-    list::{ChangedPeople, ExportList, ImportList, ListChanges},
+    list::{ExportList, ImportList, ListChanges},
 };
 
 use crate::prelude::*;
-
-/// The most new trainers that a preview names without a press.
-const OPEN_MAX: usize = 10;
 
 #[derive(Template)]
 #[template(path = "programmes/list/page.html")]
@@ -76,18 +73,4 @@ pub(crate) async fn file(cx: Context) -> PageResult {
         })
         .await?;
     Reply::workbook(&name, Ok(file.bytes))
-}
-
-/// Returns the kinds of change that the preview has, each with its heading.
-fn kinds(found: &ListChanges) -> Vec<(Text, &ChangedPeople)> {
-    let all = [
-        (t("programme_list.count_removed"), &found.removed),
-        (t("programme_list.count_moved"), &found.moved),
-        (t("programme_list.count_corrected"), &found.corrected),
-        (t("programme_list.count_returning"), &found.returning),
-        (t("programme_list.count_added"), &found.added),
-    ];
-    let own = all.into_iter().filter(|(_, people)| people.count > 0);
-    own.map(|(heading, people)| (heading.count(people.count.grouped()), people))
-        .collect()
 }

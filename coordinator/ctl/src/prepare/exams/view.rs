@@ -1,7 +1,7 @@
 //! Formats exams and seat allotments as text.
 
 use ops_api::{
-    outline::{people::to_check, results::scale},
+    outline::{people::to_check, preparation::seats, results::scale},
     prepare::{
         allotment::Allotment,
         exams::{ExamDetail, ExamRow, ExamStep, SebFile, VenueFill},
@@ -196,27 +196,12 @@ pub(super) fn warn_of_seed(asked: Option<u64>, drawn: &Allotment, output: &crate
 }
 
 pub(super) fn allotment(allotment: &Allotment) -> String {
-    let Allotment {
-        seed,
-        spare_percent,
-        kept,
-        seated,
-        elsewhere,
-        ..
-    } = allotment;
     let mut lines = Vec::from_iter((!allotment.venues.is_empty()).then(|| venues(&allotment.venues)));
-    let (get, keep) = (counted(seated, "gets", "get"), counted(kept, "keeps", "keep"));
     lines.push(format!(
-        "seed {seed}, {spare_percent}% spare: {get} a seat, {elsewhere} of them outside their first choice; {keep} theirs"
+        "seed {}, {}% spare",
+        allotment.seed, allotment.spare_percent
     ));
-    lines.extend(allotment.unseated.iter().map(|group| {
-        let district = if group.district.is_empty() {
-            String::new()
-        } else {
-            format!(" (first choice {})", group.district)
-        };
-        format!("no seat for {}{district}: {}", group.candidates, group.why)
-    }));
+    lines.extend(outline::lines(&seats(allotment)));
     lines.join("\n")
 }
 

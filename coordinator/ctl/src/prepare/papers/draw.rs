@@ -151,33 +151,7 @@ fn tags(bank: &BankCounts) -> String {
 }
 
 fn supply(preview: &DrawPreview) -> String {
-    let rows = preview.rows.iter().enumerate().map(|(place, one)| {
-        let counts = [one.row.questions.into(), one.needed, one.available, one.lacking]
-            .map(|count: usize| count.to_string());
-        [
-            (place + 1).to_string(),
-            one.row.section.clone(),
-            one.row.to_string(),
-        ]
-        .into_iter()
-        .chain(counts)
-        .collect()
-    });
-    format!(
-        "{preview}\n{}",
-        table(
-            &[
-                "row",
-                "section",
-                "questions",
-                "each paper",
-                "needed",
-                "available",
-                "lacking"
-            ],
-            rows
-        )
-    )
+    crate::outline::text(&ops_api::outline::preparation::supply(preview))
 }
 
 fn draw_row(draw: &PaperDrawRow) -> Vec<String> {

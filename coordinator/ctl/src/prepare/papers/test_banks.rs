@@ -207,9 +207,7 @@ pub(crate) fn report(found: &BankSaved, output: &Output) {
     );
     output.left_out(&heading, &found.skipped);
     output.list("look at these:", &found.warnings);
-    for line in view::changes(found) {
-        output.note(&line);
-    }
+    crate::outline::note(&ops_api::outline::preparation::bank_changes(found), output);
     view::doubts(found).for_each(|line| output.warn(&line));
 }
 

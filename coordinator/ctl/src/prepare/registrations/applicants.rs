@@ -4,16 +4,16 @@ use std::path::{Path, PathBuf};
 
 use export::access_codes;
 use import::mapping::ColumnMapping;
-use lists::application_file::{ApplicationFile, ExamSummary, Known, Options, Plan, Summary};
-use ops_api::{Concerned, InputError, prepare::registrations::FieldChange};
+use lists::application_file::{ApplicationFile, Known, Options, Plan, Summary};
+use ops_api::{Concerned, InputError};
 use papers::plural::counted;
-use protocol::wording::and_more;
 use serde::Serialize;
 
 use super::{input, write_codes_file};
 use crate::{
     client::Client,
     failure::Failure,
+    outline,
     output::Output,
     prepare::{
         import_flags::ColumnFlags,
@@ -21,9 +21,6 @@ use crate::{
     },
     times,
 };
-
-/// At most this many changes, and this many differing spellings of names, are printed for one exam.
-const EXAMPLES_SHOWN_MAX: usize = 10;
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct ExamFlags {
@@ -298,20 +295,10 @@ fn advance(bar: &indicatif::ProgressBar, done: usize, all: usize) {
 }
 
 fn show(report: &Report<'_>, heading: &str, output: &Output) -> Result<(), Failure> {
-    let summary = report.summary;
+    let words = report.summary.outline();
     output.show(report, |_| {
         let mut lines = vec![heading.to_owned()];
-        lines.extend(summary.exams.iter().flat_map(of_exam));
-        lines.extend((summary.for_other_exams > 0).then(|| {
-            format!(
-                "{} skipped",
-                counted(
-                    summary.for_other_exams,
-                    "row is for another exam, and is",
-                    "rows are for other exams, and are"
-                )
-            )
-        }));
+        lines.extend(outline::lines(&words));
         lines.extend(report.concerned.iter().map(|one| {
             format!(
                 "{} ({}), sitting {}: {}",
@@ -320,94 +307,6 @@ fn show(report: &Report<'_>, heading: &str, output: &Output) -> Result<(), Failu
         }));
         lines.join("\n")
     })?;
-    crate::prepare::namesakes::warn_of_applicants(summary, output);
-    if summary.replaced_codes.count > 0 {
-        output.warn(&format!(
-            "this replaces the access codes of {}, in all their exams",
-            summary.replaced_codes
-        ));
-    }
-    for ExamSummary {
-        exam,
-        removed,
-        outdated_cards,
-        ..
-    } in &summary.exams
-    {
-        if removed.count > 0 {
-            output.warn(&format!("removed from {exam}, and not registered again by a file: {removed}. parikshactl candidate restore undoes a removal"));
-        }
-        if outdated_cards.count > 0 {
-            output.warn(&format!(
-                "this makes the admit cards of {outdated_cards} wrong for {exam}; make them again"
-            ));
-        }
-    }
+    outline::warn_script(&words, output);
     Ok(())
-}
-
-fn of_exam(summary: &ExamSummary) -> Vec<String> {
-    let ExamSummary {
-        exam,
-        new,
-        changed,
-        unchanged,
-        not_in_file,
-        ..
-    } = summary;
-    let mut lines = vec![format!(
-        "{exam}: {new} new, {changed} changed, {unchanged} unchanged; {} as they are",
-        counted(
-            not_in_file,
-            "registered candidate is not in the file and stays",
-            "registered candidates are not in the file and stay"
-        )
-    )];
-    let fields: Vec<String> = summary
-        .fields
-        .iter()
-        .map(|(field, count)| format!("{field} of {count}"))
-        .collect();
-    lines.extend((!fields.is_empty()).then(|| format!("  it changes: {}", fields.join(", "))));
-    lines.extend(summary.examples.iter().take(EXAMPLES_SHOWN_MAX).map(|one| {
-        format!(
-            "  {} (line {}): {}",
-            one.number,
-            one.line,
-            one.changes.iter().map(described).collect::<Vec<_>>().join(", ")
-        )
-    }));
-    lines.extend(
-        (*changed > EXAMPLES_SHOWN_MAX).then(|| format!("  {}", and_more(changed - EXAMPLES_SHOWN_MAX))),
-    );
-    let kept = &summary.kept_corrections;
-    lines.extend(
-        (kept.count > 0)
-            .then(|| format!("  changes by hand stay, though the file has the values from before: {kept}")),
-    );
-    lines.extend((summary.other_names > 0).then(|| {
-        format!(
-            "  {} spelt otherwise in an earlier list:",
-            counted(summary.other_names, "name is", "names are")
-        )
-    }));
-    let spellings = summary.other_name_examples.iter().take(EXAMPLES_SHOWN_MAX);
-    lines.extend(spellings.map(|one| {
-        format!(
-            "  {} (line {}): {} here, {} there",
-            one.number, one.line, one.name, one.other
-        )
-    }));
-    lines
-}
-
-pub(super) fn described(FieldChange { field, old, new }: &FieldChange) -> String {
-    let [old, new] = [old, new].map(|text| {
-        if text.is_empty() {
-            "none".to_owned()
-        } else {
-            format!("`{text}`")
-        }
-    });
-    format!("{field} from {old} to {new}")
 }

@@ -20,7 +20,7 @@ use ops_api::{
 };
 use protocol::{ids::CandidateId, roster::access_code};
 
-use super::{applicants::described, write_codes_file};
+use super::write_codes_file;
 use crate::{client::Client, failure::Failure, output::Output};
 
 #[derive(Debug, clap::Args)]
@@ -274,11 +274,10 @@ fn flagged(mut error: InputError) -> InputError {
 fn describe(correction: &Correction, done: &Corrected) -> String {
     let mut lines = Vec::new();
     for (exam, changes) in &done.changes {
-        lines.extend(
-            changes
-                .iter()
-                .map(|change| format!("{exam}: {}", described(change))),
-        );
+        let each = changes
+            .iter()
+            .map(|one| ops_api::outline::people::change(&one.field, &one.old, &one.new));
+        lines.extend(each.map(|line| format!("{exam}: {}", crate::outline::line(&line))));
     }
     lines.extend(
         done.concerned

@@ -1,12 +1,9 @@
 //! Previews and saves a bank's file: a new bank's, or one that replaces another. The form of a new test uses the same preview.
 
-use ops_api::prepare::test_banks::{BankChanges, BankRow, BankSaved, ChangedQuestion, GetBank, SaveBank};
+use ops_api::prepare::test_banks::{BankRow, BankSaved, GetBank, SaveBank};
 use protocol::language::Language;
 
 use crate::{pages::prepare::papers::Upload, prelude::*};
-
-/// The most questions that each list of the preview names.
-const LISTED_MAX: usize = 100;
 
 #[derive(Template)]
 #[template(path = "prepare/test_banks/replace.html")]
@@ -111,17 +108,4 @@ fn saved(saved: &BankSaved) -> Reply {
         (None, Some(_)) => Reply::done(to, t("banks.is_replaced")),
         (None, None) => Reply::done(to, t("banks.is_added")),
     }
-}
-
-/// Returns the lists of a preview that have a question, each with its heading.
-fn lists(changes: &BankChanges) -> Vec<(Text, &[ChangedQuestion])> {
-    let all = [
-        (t("banks.count_changed"), &changes.changed),
-        (t("banks.count_new"), &changes.new),
-        (t("banks.count_gone"), &changes.gone),
-    ];
-    all.into_iter()
-        .filter(|(_, list)| !list.is_empty())
-        .map(|(heading, list)| (heading.count(list.len()), list.as_slice()))
-        .collect()
 }

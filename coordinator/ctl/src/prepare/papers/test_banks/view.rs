@@ -1,4 +1,4 @@
-//! Prints the banks for tests, a bank's questions, and what a file changes.
+//! Prints the banks for tests, a bank's questions, and the doubts about a file's keys.
 
 use std::collections::BTreeMap;
 
@@ -82,36 +82,6 @@ pub(super) fn saved(saved: &BankSaved) -> String {
         "{name}, {}: {count}, {} used before{sealed}",
         saved.title, saved.used
     )
-}
-
-/// Returns a heading, and a line for each difference. A new bank has none.
-pub(super) fn changes(found: &BankSaved) -> Vec<String> {
-    let Some(changes) = &found.changes else {
-        return Vec::new();
-    };
-    let (new, changed, gone) = (&changes.new, &changes.changed, &changes.gone);
-    let mut lines = vec![format!(
-        "compared with the bank {}: {} new, {} changed, {} gone",
-        found.title,
-        new.len(),
-        changed.len(),
-        gone.len()
-    )];
-    let languages = changes.languages.iter();
-    lines.extend(
-        languages.map(|(before, after)| format!("the bank is in {before}, but the file is read as {after}")),
-    );
-    for (what, list) in [("new", new), ("changed", changed), ("gone", gone)] {
-        for one in list {
-            lines.push(format!("{what}: question {}: {}", one.number, one.text));
-            lines.extend(
-                one.mended
-                    .iter()
-                    .map(|own| format!("  {}: {} -> {}", own.what, own.before, own.after)),
-            );
-        }
-    }
-    lines
 }
 
 pub(super) fn doubts(found: &BankSaved) -> impl Iterator<Item = String> {

@@ -258,7 +258,7 @@ async fn refused(response: Response) -> ProblemBody {
         kind: "about:blank".into(),
         title: format!("HTTP {status}"),
         status,
-        detail: "the server gave no reason; is this the ops API's address?".into(),
+        detail: format!("the server answered {status}, without a reason; is this the ops API's address?"),
         errors: Vec::new(),
         awaited: None,
         retry_after_ms: None,

@@ -30,7 +30,8 @@ pub(super) enum Failure {
     /// No coordinator could be reached, or the centre is unavailable.
     #[error("{0}")]
     Unreachable(String),
-    #[error("{}: {}", .0.title, .0.detail)]
+    /// The title of the problem only names its HTTP status, so it is left out.
+    #[error("{}", .0.detail)]
     Refused(Box<ProblemBody>),
     #[error("{message}")]
     Input {

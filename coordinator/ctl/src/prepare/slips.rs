@@ -74,10 +74,7 @@ pub(crate) async fn link(
 
 pub(crate) fn write_table(slips: SlipTable, path: &Path, output: &Output) -> Result<(), Failure> {
     files::check_name(path)?;
-    let is_workbook = path
-        .extension()
-        .is_some_and(|own| own.eq_ignore_ascii_case("xlsx"));
-    let bytes = if is_workbook {
+    let bytes = if crate::table_file::is_workbook(path)? {
         slips.workbook()
     } else {
         slips.csv()

@@ -107,6 +107,8 @@ pub(super) async fn invitations(
     client: &Client,
     output: &Output,
 ) -> Result<(), Failure> {
+    // The call replaces the invitations, so the name is checked before it.
+    let is_workbook = crate::table_file::is_workbook(out)?;
     let all = client.call(InviteTrainers { programme }).await?;
     let link = |one: &TrainerInvitation| {
         client.console().map_or_default(|mut url| {
@@ -118,7 +120,11 @@ pub(super) async fn invitations(
     };
     let file =
         export::invitations::of_trainers(&all, link).map_err(|error| Failure::Other(error.to_string()))?;
-    files::create_new(out, &file, "; name a new file")?;
+    if is_workbook {
+        crate::table_file::write(out, &file)?;
+    } else {
+        files::create_new(out, &file, "; name a new file")?;
+    }
     output.show(&all.len(), |count| {
         format!(
             "Wrote {} to {}. Send each trainer her own row only. An invitation works once, for 7 days.",

@@ -49,7 +49,7 @@ pub(super) async fn marks(options: MarksOptions, client: &Client, output: &Outpu
         rounds: options.rounds,
         districts: options.districts,
         trainer: options.trainer,
-        workbook: table_file::is_wanted(&options.out),
+        workbook: table_file::is_workbook(&options.out)?,
     };
     let bytes = output
         .spin("computing the marks", client.fetch(request, FILE_BYTES_MAX))

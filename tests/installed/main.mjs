@@ -5,7 +5,6 @@ import assert from "node:assert/strict";
 import { theAutomaticBackup, theMountsOfACoordinator, theMountsOfOnePc } from "./backup.mjs";
 import { notTyped } from "./guide.mjs";
 import * as https from "./https.mjs";
-import { theImage } from "./image.mjs";
 import * as install from "./install.mjs";
 import * as onePc from "./one-pc.mjs";
 import { begin, neverFired, theNetwork } from "./outside.mjs";
@@ -33,7 +32,7 @@ const life = [
   recover.aNodeIsStolen, recover.coordinatorsAreLost, recover.allAreLost, recover.aDiskIsCopied,
   portal.portalWithHttps, portal.portalShowsAResult, portal.portalBehindNginx, portal.portalWithoutALine, portal.portalAlarms, portal.portalIsLost,
   upgrade.fromTheOldestPackages, upgrade.fromThePackagesOfFormat4, upgrade.fromThePackagesOfFormat5, upgrade.fromTheNewestPackages,
-  upgrade.fromAnInstallationByHand, theImage, ...college, allWasTried,
+  upgrade.fromAnInstallationByHand, ...college, allWasTried,
 ];
 
 const chosen = new RegExp(process.env.PARIKSHA_STEPS ?? "", "u");

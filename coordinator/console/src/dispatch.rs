@@ -2,7 +2,7 @@
 //! call the page's handler, and send its reply.
 
 use std::{
-    cell::Cell,
+    cell::{Cell, RefCell},
     net::{Ipv4Addr, SocketAddr},
     sync::Arc,
     time::Duration,
@@ -29,6 +29,7 @@ use crate::{
     prelude::*,
     reply::for_excel,
     texts::{self, Reader},
+    titles,
 };
 
 const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self' data:; \
@@ -84,10 +85,8 @@ pub(crate) fn router(site: &Site, routes: Vec<Route>, page: PageFiles) -> Router
                 Reader::Board
             };
             let zone = site.service.zone();
-            crate::format::ZONE.scope(
-                zone,
-                texts::READER.scope(Cell::new(reader), site.serve(route, request)),
-            )
+            let served = titles::CALLER.scope(RefCell::default(), site.serve(route, request));
+            crate::format::ZONE.scope(zone, texts::READER.scope(Cell::new(reader), served))
         };
         router = router.route(spec.path, on(method, serve));
     }
@@ -172,10 +171,12 @@ impl Site {
             }
             let caller = self.service.admit(credentials, route.spec).await?;
             texts::address(&caller);
+            titles::address(&self.service, &caller);
             let body = read_body(&self.service, body, route.spec, self.read_timeout).await?;
             let form = Form::read(&mut head, body).await?;
             // All calls of a page act for the programme that its address or its form names.
             let caller = self.service.acting(&caller, &form.parameters())?;
+            titles::address(&self.service, &caller);
             let reply = (route.handler)(Context::new(&self.service, caller.clone(), form)).await;
             self.respond(&head, caller, reply.or_else(layout::first_approval)?)
                 .await

@@ -8,7 +8,7 @@ use protocol::{
     zone::{LocalTimeError, Zone},
 };
 
-use crate::{advice, texts::t};
+use crate::{advice, texts::t, titles};
 
 tokio::task_local! {
     /// The installation's time zone. It is set for each request.
@@ -102,9 +102,14 @@ pub(crate) trait Words: AsRef<str> {
         ops_api::outline::capitalised(self.as_ref())
     }
 
+    /// Puts titles in place of the numbers and short names in a message of the service, for readers who know only those.
+    fn titled(&self) -> String {
+        titles::restate(self.as_ref())
+    }
+
     fn sentence(&self) -> String {
         // The service's messages are written for a terminal, with backticks and advice on flags.
-        let message = advice::for_console(self.as_ref());
+        let message = advice::for_console(&self.titled());
         let quoted = message
             .capitalised()
             .split('`')

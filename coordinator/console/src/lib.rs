@@ -24,6 +24,7 @@ mod pages;
 mod reply;
 mod routes;
 mod texts;
+mod titles;
 
 pub use listeners::{ConsoleSettings, start};
 
@@ -40,5 +41,6 @@ mod prelude {
         outline::Html,
         reply::{PageResult, Reply},
         texts::{Text, t},
+        titles::Rounded,
     };
 }

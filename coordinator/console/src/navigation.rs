@@ -7,7 +7,7 @@ use axum::{extract::Query, http::Uri};
 use ops_api::programmes::charter::GetProgramme;
 use service::Work;
 
-use crate::prelude::*;
+use crate::{prelude::*, texts::is_alone};
 
 const EXAMS: &str = "/exams";
 const TODAY: &str = "/today";
@@ -60,7 +60,8 @@ pub(crate) fn menu(cx: &Context) -> Vec<(&'static str, Text)> {
             _ if !cx.may(*permission) => false,
             TESTS | PROGRAMMES => cx.has_examiners(),
             // Officers and auditors find the report under the tests, and as a tab of each closed exam.
-            REPORT => cx.has_examiners() && !cx.may(Permission::Records),
+            // One PC's sole officer holds tests herself, and has it where an examiner has it.
+            REPORT => is_alone() || (cx.has_examiners() && !cx.may(Permission::Records)),
             _ => true,
         })
         .map(|(_, path, name)| (path, name))
@@ -188,7 +189,7 @@ fn section_of(cx: &Context, parts: &[&str]) -> String {
         ["banks", ..] => "/papers".into(),
         ["new-exam" | "exams" | "sittings", ..] if cx.is_examiner() => TESTS.into(),
         ["corrections"] => if cx.is_examiner() { TESTS } else { EXAMS }.into(),
-        ["report", ..] if cx.may(Permission::Records) => {
+        ["report", ..] if cx.may(Permission::Records) && !is_alone() => {
             if cx.has_examiners() { TESTS } else { EXAMS }.into()
         }
         ["tokens"] if !cx.is_examiner() => "/people".into(),

@@ -4,7 +4,7 @@ use askama::Template;
 use ops_api::{Decided, Download, download::CSV};
 use service::ServiceError;
 
-use crate::texts::t;
+use crate::{format::Words, texts::t};
 
 pub(crate) type PageResult = Result<Reply, ServiceError>;
 
@@ -59,7 +59,7 @@ impl Reply {
         Self::done(
             to,
             if decided.done {
-                t("reply.done_what").with("what", &decided.what).into()
+                t("reply.done_what").with("what", decided.what.titled()).into()
             } else {
                 String::new()
             },

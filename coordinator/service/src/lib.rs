@@ -29,6 +29,7 @@ mod prepare;
 mod programmes;
 mod publish;
 pub mod query;
+mod titles;
 mod verdicts;
 
 use std::{

@@ -54,6 +54,9 @@ const HARMLESS: &[&str] = &[
     // The handler of a link finds these only in the test or round that another parameter names.
     "person_id",
     "person_number",
+    // The handler of tokens checks these.
+    "examiner",
+    "token",
     // Parts of an exam or a sitting that another parameter names.
     "differences",
     "item",
@@ -105,5 +108,6 @@ const HARMLESS: &[&str] = &[
     "round",
     "rounds",
     "trainer",
+    "whole_test",
     "workbook",
 ];

@@ -7,6 +7,7 @@ use protocol::ids::SittingId;
 use serde::{Deserialize, Serialize};
 
 use crate::{
+    SittingItem,
     mark::doubts::{KeyDoubt, KeyedQuestion, TypedAnswer},
     operation::operations,
 };
@@ -20,6 +21,9 @@ operations! {
         key_version: Option<u16>,
         /// The number of a question to return whole, in `question`.
         item: Option<u16>,
+        /// Analyses all closed batches and make-ups of the sitting's class test together, by their newest keys. A question
+        /// that several of them had with the same key appears once. It goes with neither `key_version` nor `item`.
+        whole_test: bool,
     } => AnalysisRow;
 }
 
@@ -56,4 +60,11 @@ pub struct AnalysisRow {
     /// The question that the request's `item` names. Only those who get `questions` get this field.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub question: Option<KeyedQuestion>,
+    /// With `whole_test`, the sittings that are counted. `sitting` and `key_version` are those of the first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub sittings: Vec<SittingId>,
+    /// With `whole_test`, where each question was asked, by item number. Questions that the first sitting lacks are
+    /// numbered after its own.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub copies: BTreeMap<u16, Vec<SittingItem>>,
 }

@@ -12,7 +12,12 @@ use crate::{
 operations! {
     /// Shows the progress of each item's marking.
     Get "/api/v1/sittings/{sitting}/marks", Marking,
-    GetMarkingStatus { sitting: SittingId, count_late: bool } => Vec<MarkingRow>;
+    GetMarkingStatus {
+        sitting: SittingId,
+        count_late: bool,
+        /// Counts all closed batches and make-ups of the sitting's class test. A question that several of them had gets one row.
+        whole_test: bool,
+    } => Vec<MarkingRow>;
 
     /// Sets by how many marks two markers of an item may differ.
     Post "/api/v1/sittings/{sitting}/tolerance", Manage,
@@ -51,6 +56,8 @@ operations! {
         /// Returns this candidate's answer, marked or not. Only in a class test, and only for its examiners and for
         /// officers. The list is empty if the answer is blank, or if somebody else's mark decides it.
         candidate: Option<CandidateId>,
+        /// Also takes the answers to the same question in the other closed batches and make-ups of the sitting's class test.
+        whole_test: bool,
     } => Vec<ScriptToMark>;
 
     /// Records the mark for one answer.

@@ -76,6 +76,12 @@ pub struct RoundRow {
     pub title: String,
     /// How far its slowest test has come.
     pub stage: RoundStage,
+    /// Whether its tests need no invigilator.
+    #[serde(default)]
+    pub unsupervised: bool,
+    /// Whether it can still be moved or cancelled, because some of its tests have not opened.
+    #[serde(default)]
+    pub can_change: bool,
     /// When its first test opens.
     pub opens: i64,
     /// When its last test ends.

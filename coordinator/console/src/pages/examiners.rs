@@ -39,6 +39,16 @@ fn progress(test: &TestRow) -> (&'static str, Text) {
     }
 }
 
+/// Says who holds a test, and where. `owner` is an examiner's name or a programme's title.
+pub(crate) fn run_by(owner: &str, test: &TestRow) -> Text {
+    let words = if crate::titles::names_districts() {
+        t("tests.run_by").with("district", &test.district)
+    } else {
+        t("tests.run_here_by")
+    };
+    words.with("name", owner)
+}
+
 pub(crate) async fn list(cx: Context) -> PageResult {
     let skip: Option<u32> = cx.form.get("skip")?;
     let found = cx

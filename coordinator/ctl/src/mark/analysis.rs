@@ -34,6 +34,7 @@ pub(crate) async fn run(options: &AnalysisOptions, client: &Client, output: &Out
         sitting: options.sitting,
         key_version: options.key_version,
         item: None,
+        whole_test: false,
     };
     let report = output.spin("analysing", client.call(request)).await?;
     match &options.out {

@@ -172,7 +172,11 @@ pub(crate) async fn run(command: MarksCommand, client: &Client, output: &Output)
             withdraw(request, client, output).await
         }
         MarksCommand::Status { sitting, count_late } => {
-            let request = GetMarkingStatus { sitting, count_late };
+            let request = GetMarkingStatus {
+                sitting,
+                count_late,
+                whole_test: false,
+            };
             let rows = output.spin("counting", client.call(request)).await?;
             output.show(&rows, |rows| status(rows))
         }

@@ -128,11 +128,19 @@ async fn after_closing(
         vec![wait(WaitKind::Portal, NO_PORTAL)]
     };
     let now = service.now();
-    let (would_show, doubts) = service.centre.read(|state| {
+    let (would_show, doubts, is_corrected) = service.centre.read(|state| {
         let has_step =
             automatic::owner(state, exam).is_some() && automatic::next_step(state, exam, now).is_some();
-        (has_step, patience::for_examiner(state, exam))
+        (
+            has_step,
+            patience::for_examiner(state, exam),
+            state.awaits_rulings(exam),
+        )
     });
+    if is_corrected && shown.shown_at.is_some() && waits.is_empty() {
+        let next = "The corrected marks are shown next.";
+        return Ok(ending(EndingStep::Show, true, next, waits));
+    }
     let is_automatic = would_show && doubts.is_empty() && !has_essays(service, exam);
     waits.extend(doubts.into_iter().filter(|_| would_show));
     let next = if is_automatic && !shown.blockers.is_empty() {

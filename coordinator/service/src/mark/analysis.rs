@@ -1,8 +1,10 @@
-//! The item analysis of a closed sitting, from its answer sheets.
+//! The item analysis of a closed sitting, from its answer sheets. `pooled` adds up the batches of a class test.
+
+mod pooled;
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use ops_api::{AnalysisRow, mark::analysis::AnalyseItems};
+use ops_api::{AnalysisRow, SittingItem, mark::analysis::AnalyseItems};
 use papers::{
     AnswerKey,
     analysis::{Analysis, ItemOrder},
@@ -19,7 +21,7 @@ use crate::{
     lookup::{known_sitting, unknown_sitting},
     mark::{
         doubts::{self, Batch, Finding},
-        sitting_key,
+        sitting_key, whole_test,
     },
     prepare::papers::{answer_key, publish},
     publish::results,
@@ -33,29 +35,64 @@ type Sums = (Analysis, BTreeMap<i64, u32>);
 impl Handler for AnalyseItems {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let sitting = known_sitting(&service, self.sitting)?;
-        let (exam, newest) = closed_in(&service, sitting)?;
-        let version = self.key_version.map_or(newest, KeyVersion);
-        if !(1..=newest.0).contains(&version.0) {
-            return Err(ServiceError::not_found(format!(
-                "the answer key has no version {version}"
-            )));
+        match (self.whole_test, self.key_version, self.item) {
+            (false, version, item) => of_sitting(service, caller, (sitting, version, item)).await,
+            (true, None, None) => of_test(service, caller, sitting).await,
+            (true, ..) => Err(ServiceError::bad_request(
+                "`key_version` and `item` are about one paper; leave them out, or leave `whole_test` out",
+            )),
         }
-        let key = sitting_key::open(&service, sitting, Some(version))?;
-        verdicts::require_was_sat(&service, &caller, key.paper)?;
-        let (worker, paper) = (service.clone(), key.paper);
-        let sums = move || {
-            let (_, order) = paper_and_order(&worker, sitting)?;
-            let key = answer_key::set_of_version(&worker, paper, version)?;
-            results::analysis(&worker, (exam, sitting), &key, &order)
-        };
-        let sums = async { blocking::run(sums).await? };
-        let cache = &service.caches.analysis;
-        let sums = cache
-            .get((sitting, version), service.report_version([sitting]), sums)
-            .await?;
-        let item = self.item.map(ItemNo);
-        blocking::run(move || report(&service, &caller, (sitting, version, item), &key, &sums)).await?
     }
+}
+
+async fn of_sitting(
+    service: Service,
+    caller: Caller,
+    (sitting, version, item): (SittingId, Option<u16>, Option<u16>),
+) -> Result<AnalysisRow, ServiceError> {
+    let (exam, newest) = closed_in(&service, sitting)?;
+    let version = version.map_or(newest, KeyVersion);
+    if !(1..=newest.0).contains(&version.0) {
+        return Err(ServiceError::not_found(format!(
+            "the answer key has no version {version}"
+        )));
+    }
+    let key = sitting_key::open(&service, sitting, Some(version))?;
+    verdicts::require_was_sat(&service, &caller, key.paper)?;
+    let (worker, paper) = (service.clone(), key.paper);
+    let sums = move || {
+        let (_, order) = paper_and_order(&worker, sitting)?;
+        let key = answer_key::set_of_version(&worker, paper, version)?;
+        results::analysis(&worker, (exam, sitting), &key, &order)
+    };
+    let sums = async { blocking::run(sums).await? };
+    let cache = &service.caches.analysis;
+    let sums = cache
+        .get((sitting, version), service.report_version([sitting]), sums)
+        .await?;
+    let item = item.map(ItemNo);
+    blocking::run(move || report(&service, &caller, (sitting, version, item), &key, &sums)).await?
+}
+
+/// Analyses each batch of the class test of `sitting`, and adds them up by question.
+async fn of_test(service: Service, caller: Caller, sitting: SittingId) -> Result<AnalysisRow, ServiceError> {
+    let (batches, mut rows) = (whole_test::batches(&service, sitting)?, Vec::new());
+    for batch in &batches {
+        rows.push(of_sitting(service.clone(), caller.clone(), (*batch, None, None)).await?);
+    }
+    blocking::run(move || {
+        let (exam, _) = closed_in(&service, batches[0])?;
+        let findings = results::findings(&service, exam)?;
+        // Each finding has the copies with one key, so copies whose keys differ stay apart.
+        let kind = |copy: SittingItem| {
+            let (_, report) = pooled::find(&rows, copy)?;
+            let has_copy = |one: &Finding| one.item_in(copy.sitting) == Some(copy.item);
+            Some((report.max.clone(), findings.iter().position(has_copy)))
+        };
+        let questions = whole_test::same_questions(&service, &batches, kind)?;
+        Ok(pooled::add_up(&rows, questions))
+    })
+    .await?
 }
 
 /// Returns the exam of a closed sitting, and the newest version of its answer key.
@@ -131,6 +168,8 @@ fn report(
         questions: questions.collect(),
         doubts: doubted,
         typed_answers,
+        sittings: Vec::new(),
+        copies: BTreeMap::new(),
         question: asked
             .filter(|_| shows_text)
             .and_then(|no| doubts::question::describe(&paper, key, no)),

@@ -2,6 +2,7 @@
 //! response to one item. Markers see responses and items, but not whose script it is. Other markers' marks are shown
 //! only to a moderator who must decide between them.
 
+mod batches;
 mod checking;
 mod file;
 mod history;
@@ -75,6 +76,9 @@ fn marker_names(service: &Service, sitting: SittingId, item: ItemNo) -> BTreeSet
 impl Handler for GetMarkingStatus {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         let sitting = known_sitting(&service, self.sitting)?;
+        if self.whole_test {
+            return batches::progress(service, sitting, policy_of(self.count_late)).await;
+        }
         let scripts = Arc::new(by_hand(&service, sitting).await?);
         let work = move || {
             let row = |(item, rules)| {
@@ -105,6 +109,7 @@ fn marking_row(
         differing: 0,
         moderated: 0,
         outdated: 0,
+        copies: Vec::new(),
     };
     let mut marked = 0;
     for script in scripts {

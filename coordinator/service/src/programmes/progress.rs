@@ -196,6 +196,8 @@ fn row(
             round: id.to_string(),
             title: round.title.clone(),
             stage: stage(round, tests),
+            unsupervised: round.is_unsupervised,
+            can_change: !round.is_cancelled && (tests.is_empty() || tests.iter().any(|one| !one.has_opened)),
             opens,
             ends: rows().map(|one| one.ends).max().unwrap_or(opens),
             tests: tests.len() as u32,

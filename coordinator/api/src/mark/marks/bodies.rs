@@ -32,6 +32,9 @@ pub struct MarkingRow {
     /// The number of marked scripts that are not now any candidate's response, because more of the attempt arrived
     /// later, or because of `count_late`.
     pub outdated: u32,
+    /// With `whole_test`, where the question was asked. `item` is its number in the first of these sittings.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub copies: Vec<SittingItem>,
 }
 
 /// The result of recording marks.
@@ -133,6 +136,9 @@ pub struct SetTolerance {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ScriptToMark {
+    /// The sitting and the item to which its mark must be sent.
+    #[serde(flatten)]
+    pub asked: SittingItem,
     /// The identifier to send with the answer's mark.
     pub ticket: String,
     /// What the candidate wrote.

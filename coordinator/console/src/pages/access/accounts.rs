@@ -49,6 +49,7 @@ impl List<'_> {
 struct Account<'a> {
     cx: &'a Context,
     is_active: bool,
+    invitation: Option<InvitationPart>,
     reset_due: Option<i64>,
     profile: Profile,
     districts: Vec<DistrictRow>,
@@ -145,16 +146,22 @@ pub(crate) async fn list(cx: Context) -> PageResult {
 }
 
 pub(crate) async fn add(cx: Context) -> PageResult {
-    let decided = cx
-        .call(AddAccount {
-            body: profile(&cx.form)?,
-        })
-        .await?;
+    let body = profile(&cx.form)?;
+    let page = body.examiner.then(|| new_account(&body.name));
+    let decided = cx.call(AddAccount { body }).await?;
     // Whoever fills in this form means a further person, who may be a namesake.
     if !decided.changed {
         return Err(ServiceError::bad_request(decided.what));
     }
-    Ok(Reply::decided("", &decided))
+    Ok(Reply::decided(
+        page.filter(|_| decided.done).unwrap_or_default(),
+        &decided,
+    ))
+}
+
+/// Returns the address of an account that was just made or reset. For an examiner, that page shows the invitation.
+pub(super) fn new_account(name: &str) -> String {
+    format!("/people/accounts/{}?new=true", name.percent_encoded())
 }
 
 pub(crate) async fn confirm(cx: Context) -> PageResult {
@@ -169,10 +176,19 @@ pub(crate) async fn account(cx: Context) -> PageResult {
         .find(|row| row.profile.name == name);
     let row =
         found.ok_or_else(|| ServiceError::not_found(t("people.name_has_no_account").with("name", &name)))?;
+    let mut invitation = None;
+    if row.profile.examiner && !row.active && cx.form.has("new") {
+        invitation = cx
+            .call_if_allowed(GetInvitation {
+                account: name.clone(),
+            })
+            .await;
+    }
     Reply::page(
         name,
         &Account {
             cx: &cx,
+            invitation,
             is_active: row.active,
             reset_due: row.reset_due,
             profile: row.profile,

@@ -126,9 +126,9 @@ pub(crate) async fn approve(cx: Context) -> PageResult {
         ActKind::Change => asked.preview.map_or("/sittings".into(), |preview| {
             format!("/sittings/{}", preview.sitting)
         }),
-        ActKind::Access => asked.invites.map_or("/people".into(), |account| {
-            format!("/people/accounts/{}", account.percent_encoded())
-        }),
+        ActKind::Access => asked
+            .invites
+            .map_or("/people".into(), |account| super::accounts::new_account(&account)),
         // Any other act leads to its paper or its exam.
         _ => asked
             .paper

@@ -1,6 +1,6 @@
 //! The pages that decide an exam's marks: manual marking, the answers under review, the item analysis and key
 //! corrections. All of them read the answer sheets, so no scoring step comes first. Their content is loaded after the
-//! page, separately for each sitting.
+//! page: for a class test as a whole, and otherwise for each sitting.
 
 use ops_api::{SittingRow, prepare::exams::ExamRow, publish::results::GetResultProgress};
 use protocol::language::Language;
@@ -9,7 +9,7 @@ use crate::{
     pages::{
         mark::{
             key_form::{self, QuestionWithKey},
-            sitting,
+            marks, sitting,
         },
         prepare::exams,
     },
@@ -24,6 +24,8 @@ struct ExamMarking<'a> {
     sittings: &'a [SittingRow],
     /// The number of candidates whose answers wait for marking. It is known only in a closed class test.
     unmarked: Option<u64>,
+    /// Whether the essays of all batches are marked together.
+    is_whole: bool,
 }
 
 #[derive(Template)]
@@ -33,6 +35,8 @@ struct ExamAnalysis<'a> {
     exam: &'a ExamRow,
     sittings: &'a [SittingRow],
     chosen: Option<&'a SittingRow>,
+    /// Whether it counts all batches of a class test, and not only `chosen`.
+    is_whole: bool,
 }
 
 #[derive(Template)]
@@ -82,6 +86,7 @@ pub(crate) async fn page(cx: Context) -> PageResult {
             exam,
             sittings,
             unmarked,
+            is_whole: sittings.first().is_some_and(marks::takes_whole_test),
         },
     )
 }
@@ -104,6 +109,7 @@ pub(crate) async fn analysis(cx: Context) -> PageResult {
             exam,
             sittings,
             chosen,
+            is_whole: exam.has_slips() && sittings.len() > 1 && !cx.form.has("sitting"),
         },
     )
 }

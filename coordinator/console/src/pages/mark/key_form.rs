@@ -18,6 +18,7 @@ pub(crate) async fn question(cx: &Context, sitting: u32) -> Option<QuestionWithK
         sitting: SittingId(sitting),
         key_version: None,
         item: Some(item),
+        whole_test: false,
     };
     let mut report = cx.call_if_allowed(request).await?;
     let right = report.questions.remove(&item).and_then(|(_, right)| right);

@@ -1,7 +1,7 @@
 //! Marking essays: one after another beside their question, without names.
 
 use ops_api::{
-    MarkedQuestion, MarkingRow, NewMark, ScriptToMark, SetTolerance,
+    MarkedQuestion, MarkingRow, NewMark, ScriptToMark, SetTolerance, SittingItem, SittingRow,
     mark::marks::{ChangeTolerance, GetMarkedQuestion, GetMarkingStatus, GetScript, GiveMark},
 };
 use protocol::ids::{ItemNo, SittingId};
@@ -37,7 +37,7 @@ struct Left {
     /// How many answers to this question are not finished.
     here: Text,
     /// The other questions that have unmarked answers, each with their number.
-    elsewhere: Vec<(ItemNo, u32)>,
+    elsewhere: Vec<(SittingItem, u32)>,
 }
 
 #[derive(Template)]
@@ -73,21 +73,42 @@ impl Pile {
     }
 }
 
-async fn left(cx: &Context, pile: &Pile) -> Result<Option<Left>, ServiceError> {
-    if !sitting::named(cx).await?.has_slips {
+/// Whether a pile has the answers of all batches. A board's markers have a tolerance for each sitting, so theirs has not.
+pub(super) fn takes_whole_test(sitting: &SittingRow) -> bool {
+    sitting.has_slips && crate::texts::is_alone()
+}
+
+/// Returns where the question of a row is marked. `sitting` is the one that the rows were asked for.
+fn first_copy(row: &MarkingRow, sitting: impl std::borrow::Borrow<SittingId>) -> SittingItem {
+    row.copies.first().copied().unwrap_or(SittingItem {
+        sitting: *sitting.borrow(),
+        item: row.item,
+    })
+}
+
+async fn left(cx: &Context, pile: &Pile, named: &SittingRow) -> Result<Option<Left>, ServiceError> {
+    if !named.has_slips {
         return Ok(None);
     }
     let status = GetMarkingStatus {
         sitting: pile.sitting,
         count_late: pile.late,
+        whole_test: takes_whole_test(named),
     };
     let rows = cx.call(status).await?;
-    let others = rows.iter().filter(|row| row.item != pile.item && row.new > 0);
-    Ok(rows.iter().find(|row| row.item == pile.item).map(|row| Left {
+    let own = SittingItem {
+        sitting: pile.sitting,
+        item: pile.item,
+    };
+    let is_own = |row: &&MarkingRow| row.copies.contains(&own) || first_copy(row, pile.sitting) == own;
+    let others = rows.iter().filter(|row| !is_own(row) && row.new > 0);
+    Ok(rows.iter().find(is_own).map(|row| Left {
         here: t("marks.count_left")
             .count((row.new + row.once + row.differing).grouped())
             .with("all", row.scripts.grouped()),
-        elsewhere: others.map(|other| (other.item, other.new)).collect(),
+        elsewhere: others
+            .map(|other| (first_copy(other, pile.sitting), other.new))
+            .collect(),
     }))
 }
 
@@ -122,6 +143,7 @@ pub(crate) async fn progress(cx: Context) -> PageResult {
             .call(GetMarkingStatus {
                 sitting,
                 count_late: late,
+                whole_test: takes_whole_test(&sitting::named(&cx).await?),
             })
             .await?,
     })
@@ -147,7 +169,8 @@ pub(crate) async fn set_tolerance(cx: Context) -> PageResult {
 }
 
 pub(crate) async fn script(cx: Context) -> PageResult {
-    let pile @ Pile {
+    let named = sitting::named(&cx).await?;
+    let mut pile @ Pile {
         sitting,
         item,
         moderate,
@@ -165,6 +188,7 @@ pub(crate) async fn script(cx: Context) -> PageResult {
             ticket: cx.form.get("again")?,
             marked,
             candidate: None,
+            whole_test: takes_whole_test(&named),
         })
         .await?;
     if marked {
@@ -174,9 +198,12 @@ pub(crate) async fn script(cx: Context) -> PageResult {
     if answer.is_none() && cx.form.has("again") {
         return Err(ServiceError::not_found(t("marks.this_mark_cannot_be")));
     }
-    let left = left(&cx, &pile).await?;
+    if let Some(answer) = &answer {
+        (pile.sitting, pile.item) = (answer.asked.sitting, answer.asked.item);
+    }
+    let left = left(&cx, &pile, &named).await?;
     Reply::page(
-        t("marks.question_item").with("item", item),
+        t("marks.question_item").with("item", pile.item),
         &Script {
             pile,
             question,

@@ -4,7 +4,7 @@
 
 use export::workbook::{Converter, Layout};
 use ops_api::{
-    AnalysisRow, Decide, Reconciliation, ReviewRow, SittingRow, Upload,
+    AnalysisRow, Decide, Reconciliation, ReviewRow, SittingItem, SittingRow, Upload,
     mark::{
         analysis::AnalyseItems,
         doubts::{KeyDoubt, TypedAnswer},
@@ -65,6 +65,28 @@ impl Arrived {
 }
 
 impl Analysis<'_> {
+    /// Returns the sitting and the number under which a question's key is corrected.
+    fn asked(&self, item: &ItemReport) -> SittingItem {
+        let first = self
+            .report
+            .copies
+            .get(&item.item.0)
+            .and_then(|copies| copies.first());
+        first.copied().unwrap_or(SittingItem {
+            sitting: self.report.sitting,
+            item: item.item,
+        })
+    }
+
+    /// Says how many of a test's batches had a question, unless all had it.
+    fn in_batches(&self, item: &ItemReport) -> Option<Text> {
+        let (own, all) = (
+            self.report.copies.get(&item.item.0)?.len(),
+            self.report.sittings.len(),
+        );
+        (own < all).then(|| t("marking.in_some_batches").with("some", own).count(all))
+    }
+
     fn question(&self, item: &ItemReport) -> Option<&(String, Option<String>)> {
         self.report.questions.get(&item.item.0)
     }
@@ -119,6 +141,9 @@ pub(crate) async fn content(cx: Context) -> PageResult {
         "reviews" => {
             let mut reviews = cx.call(ListReviews { sitting: id }).await?;
             reviews.retain(|review| review.decision.is_none());
+            if reviews.is_empty() && cx.form.has("quiet") {
+                return Ok(Reply::Fragment(String::new()));
+            }
             Reply::fragment(&Undecided { cx, sitting, reviews })
         }
         "analysis" => analysis(cx, id).await,
@@ -140,6 +165,7 @@ async fn analysis(cx: &Context, sitting: SittingId) -> PageResult {
         sitting,
         key_version: None,
         item: None,
+        whole_test: cx.form.get("whole_test")?,
     };
     let mut report = cx.call(request).await?;
     report.items.sort_by_key(|item| {

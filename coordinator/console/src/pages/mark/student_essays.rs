@@ -24,6 +24,7 @@ pub(crate) async fn fragment(cx: Context) -> PageResult {
     let status = GetMarkingStatus {
         sitting,
         count_late: false,
+        whole_test: false,
     };
     let rows = if cx.may_call::<GetMarkingStatus>() {
         cx.call(status).await?
@@ -44,6 +45,7 @@ pub(crate) async fn fragment(cx: Context) -> PageResult {
             ticket: None,
             marked: false,
             candidate: Some(candidate),
+            whole_test: false,
         };
         if let Some(answer) = cx.call(request).await?.pop() {
             essays.push((row.item, answer));

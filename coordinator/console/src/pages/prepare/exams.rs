@@ -124,9 +124,9 @@ pub(crate) fn paper_label(exam: &ExamRow, paper: &str) -> String {
             None => row.title.clone(),
         })
         .collect();
-    let name = t("common.paper_paper").with("paper", paper);
+    let name = crate::titles::paper(paper);
     if titles.is_empty() {
-        return name.into();
+        return name;
     }
     format!("{name} ({})", protocol::wording::first_few(titles, 3))
 }

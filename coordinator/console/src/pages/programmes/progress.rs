@@ -235,7 +235,9 @@ fn way_to(cx: &Context, base: &str, round: &RoundRow, need: &Need) -> Option<(St
     let (number, manages) = (&round.round, is_manager(cx));
     Some(match (need.kind, &need.first_test) {
         (NeedKind::Planning, _) => manages.then(|| (format!("{base}/list"), t("progress.import_again")))?,
-        (NeedKind::BoardsDay, _) if manages => (format!("{base}/rounds/{number}/move"), t("progress.move")),
+        (NeedKind::BoardsDay, _) if manages && round.can_change => {
+            (format!("{base}/rounds/{number}/move"), t("progress.move"))
+        }
         (NeedKind::Keys, _) if manages => (
             format!("{base}/corrections?round={number}"),
             t("corrections.corrections"),

@@ -1,10 +1,13 @@
 //! The marks of class tests (exams with sign-in slips): the list, showing the marks to the class, the printouts, and
 //! the workbook for a school term.
 
+mod order;
+
 use export::class_marks::TERM_TESTS_MAX;
 use import::exported_paper::ExportedPaper;
 use ops_api::{
     Download, SittingRow,
+    close::endings::{EndingStep, GetEnding},
     machines::lan::GetLan,
     prepare::{
         exams::{ExamAction, ExamRow, ListExams},
@@ -20,6 +23,7 @@ use ops_api::{
     },
 };
 
+use self::order::{Column, Order};
 use crate::{
     naming::Named,
     pages::{access::approval_steps, prepare::exams},
@@ -32,7 +36,10 @@ struct Marks<'a> {
     cx: &'a Context,
     exam: &'a ExamRow,
     rows: Vec<ExamResult>,
+    order: Order,
     shown: ShownMarks,
+    /// Whether the main server is about to show the present marks by itself.
+    is_being_shown: bool,
     /// HTML that names whose marks are held back.
     held: String,
     corrections: String,
@@ -124,10 +131,14 @@ pub(crate) async fn page(cx: &Context, exam: &ExamRow) -> PageResult {
         exam: exam.name.clone(),
     };
     let shown = cx.call(shown).await?;
+    let (order, mut rows) = (Order::read(&cx.form)?, results_of(cx, &exam.name).await?);
+    order.sort(&mut rows);
     let marks = Marks {
         cx,
         exam,
-        rows: results_of(cx, &exam.name).await?,
+        rows,
+        order,
+        is_being_shown: shown.test.is_some() && !shown.is_current && is_being_shown(cx, exam).await,
         held: super::held_marks::html(cx, &exam.name, true).await?,
         corrections: if shown.test.is_some() && !shown.blockers.is_empty() {
             crate::pages::mark::corrections::note(cx).await?
@@ -144,6 +155,17 @@ pub(crate) async fn page(cx: &Context, exam: &ExamRow) -> PageResult {
         address: cx.call_if_allowed(GetLan {}).await.and_then(|lan| lan.address),
     };
     Reply::page(format!("{}: {}", t("common.marks"), exam.title), &marks)
+}
+
+async fn is_being_shown(cx: &Context, exam: &ExamRow) -> bool {
+    let exam = exam.name.clone();
+    cx.call_if_allowed(GetEnding { exam })
+        .await
+        .is_some_and(|ending| {
+            // The marks may have been shown since the page asked. It then says so at its next poll.
+            ending.step == EndingStep::Done
+                || (ending.step == EndingStep::Show && ending.is_automatic && ending.waits_for.is_empty())
+        })
 }
 
 pub(crate) async fn show(cx: Context) -> PageResult {

@@ -3,17 +3,25 @@
 //! The marker refers to a script by a ticket: the script's id, and the candidate's number masked with a MAC of that id.
 //! So the centre can find the script directly, and the marker cannot tell whose it is.
 
+use std::{
+    cmp::Reverse,
+    collections::{BTreeMap, btree_map::Entry},
+};
+
 use import::{digits, spreadsheet};
 use ops_api::{
-    Permission, ScriptToMark,
+    Permission, ScriptToMark, SittingItem,
     mark::marks::{GetScript, GiveMark, ImportMarks},
 };
 use papers::Marks;
-use protocol::ids::{CandidateId, SittingId};
+use protocol::{
+    ids::{CandidateId, SittingId},
+    time::Instant,
+};
 use rand::seq::SliceRandom;
-use state::GivenMark;
+use state::{GivenMark, ScriptId};
 
-use super::{by_hand, is_open_to, known_as, not_by_hand, revision, scripts::shown, taking};
+use super::{batches::Piles, by_hand, is_open_to, known_as, not_by_hand, revision, scripts::shown, taking};
 use crate::{
     Caller, Handler, Service, ServiceError, blocking,
     lookup::known_sitting,
@@ -33,18 +41,62 @@ impl Handler for GetScript {
         }
         // Wait until the exam is over. A mark for an unfinished response would be lost as soon as the response changed.
         verdicts::require_exam_over(&service, [sitting].into()).await?;
-        let scripts = by_hand(&service, sitting).await?;
-        let rules = scripts
-            .item(item)
-            .ok_or_else(|| not_by_hand(sitting, item))?
-            .clone();
+        let named = SittingItem { sitting, item };
+        let (mut scripts, mut copies) = (BTreeMap::new(), vec![named]);
+        if self.whole_test {
+            let piles = Piles::load(&service, sitting).await?;
+            let pile = piles.questions.into_iter().find(|copies| copies.contains(&named));
+            (scripts, copies) = (piles.scripts, pile.unwrap_or(copies));
+        }
+        if let Entry::Vacant(missing) = scripts.entry(sitting) {
+            missing.insert(by_hand(&service, sitting).await?);
+        }
         let wanted = self
             .ticket
             .as_deref()
             .map(|ticket| parse_ticket(&service, ticket))
             .transpose()?;
-        blocking::run(move || find(&service, &self, &scripts, &rules, wanted.as_ref())).await
+        blocking::run(move || find_in_all(&service, &self, (&scripts, &copies), wanted.as_ref())).await?
     }
+}
+
+/// Calls [`find`] for the `copies` of a question, until one has a script to mark. Marked scripts come from all of them.
+fn find_in_all(
+    service: &Service,
+    request: &GetScript,
+    (scripts, copies): (&BTreeMap<SittingId, Scripts>, &[SittingItem]),
+    wanted: Option<&(String, CandidateId)>,
+) -> Result<Vec<ScriptToMark>, ServiceError> {
+    let (mut found, mut marked) = (Vec::new(), 0);
+    for &copy in copies {
+        let scripts = &scripts[&copy.sitting];
+        let rules = scripts
+            .item(copy.item)
+            .ok_or_else(|| not_by_hand(copy.sitting, copy.item))?;
+        let own = own_marks(service, request, copy);
+        marked += own.len();
+        if request.marked || found.is_empty() {
+            let latest = own.iter().rev().take(MARKED_LISTED_MAX).map(|(_, id)| *id);
+            let latest: Vec<_> = latest.collect();
+            found.extend(find(service, request, (copy, scripts, rules), &latest, wanted));
+        }
+    }
+    found.sort_by_cached_key(|(at, one)| Reverse((*at, one.ticket.clone())));
+    let newest = found.into_iter().take(MARKED_LISTED_MAX);
+    Ok(newest.map(|(_, one)| ScriptToMark { marked, ..one }).collect())
+}
+
+/// Returns the scripts of `copy` that the request's marker has marked, each with the time of the mark, the oldest first.
+fn own_marks(service: &Service, request: &GetScript, copy: SittingItem) -> Vec<(Instant, ScriptId)> {
+    let marker = known_as(service, copy.sitting, copy.item, &request.marker);
+    let mut all: Vec<_> = service.centre.read(|state| {
+        state
+            .marked_scripts(copy.sitting, copy.item)
+            .filter_map(|(id, held)| Some((held.by(&marker, role(request.moderate))?.at, id)))
+            .collect()
+    });
+    all.sort_unstable();
+    all
 }
 
 /// Refuses to find a script by its candidate, except in a class test for a caller who may read its answers by name.
@@ -61,30 +113,18 @@ fn check_by_name(service: &Service, caller: &Caller, sitting: SittingId) -> Resu
     ))
 }
 
-/// Returns the script to mark, or the marker's most recently marked scripts if `request.marked` is set. `wanted` is the
-/// script id and candidate from a ticket. Without it or `request.candidate`, a new script is picked at random.
+/// Returns the script to mark, or the scripts in `latest` if `request.marked` is set, each with the time of the marker's
+/// own mark. `wanted` is the script id and candidate from a ticket. Without it or `request.candidate`, a new script is
+/// picked at random.
 fn find(
     service: &Service,
     request: &GetScript,
-    scripts: &Scripts,
-    rules: &ByHand,
+    (asked, scripts, rules): (SittingItem, &Scripts, &ByHand),
+    latest: &[ScriptId],
     wanted: Option<&(String, CandidateId)>,
-) -> Vec<ScriptToMark> {
-    let (sitting, item, role) = (request.sitting, request.item, role(request.moderate));
+) -> Vec<(Option<Instant>, ScriptToMark)> {
+    let (sitting, item, role) = (asked.sitting, asked.item, role(request.moderate));
     let marker = known_as(service, sitting, item, &request.marker);
-    let mut own_marks: Vec<_> = service.centre.read(|state| {
-        state
-            .marked_scripts(sitting, item)
-            .filter_map(|(id, held)| Some((held.by(&marker, role)?.at, id)))
-            .collect()
-    });
-    own_marks.sort_unstable();
-    let latest: Vec<_> = own_marks
-        .iter()
-        .rev()
-        .take(MARKED_LISTED_MAX)
-        .map(|(_, id)| *id)
-        .collect();
     let only = wanted.map(|(_, candidate)| *candidate).or(request.candidate);
     let everybody = || service.centre.read(|state| state.candidates_of([sitting]));
     let mut candidates = only.map_or_else(everybody, |candidate| vec![candidate]);
@@ -110,7 +150,8 @@ fn find(
                 |(wanted, _)| *wanted == id,
             );
             let scaled = |given: &GivenMark| rules.shown(rules.mark(given));
-            (is_wanted && is_open_to(held, &marker, role, rules)).then(|| ScriptToMark {
+            let to_mark = (is_wanted && is_open_to(held, &marker, role, rules)).then(|| ScriptToMark {
+                asked,
                 ticket: format!("{id}-{:08x}", script.candidate.0 ^ mask(service, &id)),
                 response: shown(&response),
                 max: rules.max.to_string(),
@@ -122,19 +163,14 @@ fn find(
                     .map(scaled)
                     .collect(),
                 revision: revision(state, (sitting, item, script.id), &marker, role) as u32,
-                marked: own_marks.len(),
-            })
+                marked: 0,
+            })?;
+            Some((own.map(|given| given.at), to_mark))
         })
     });
-    let mut found: Vec<_> = found
-        .take(if request.marked { latest.len() } else { 1 })
-        .collect();
-    found.sort_by_cached_key(|one| {
-        latest
-            .iter()
-            .position(|id| one.ticket.starts_with(&id.to_string()))
-    });
     found
+        .take(if request.marked { latest.len() } else { 1 })
+        .collect()
 }
 
 impl Handler for GiveMark {

@@ -40,6 +40,8 @@ pub(super) struct TestProgress {
     pub(super) row: GroupRow,
     pub(super) slot: u8,
     pub(super) is_shown: bool,
+    /// Whether it is too late to move it with its round. That begins with its paper's release, before its start.
+    pub(super) has_opened: bool,
     pub(super) closed_at: Option<Instant>,
     /// The number of people whose marks are held back.
     pub(super) held: u64,
@@ -88,6 +90,7 @@ impl Survey {
             },
             slot: place.slot,
             is_shown: self.shown.contains(&exam),
+            has_opened: state.has_opened(exam, self.now),
             closed_at: state.editions(exam).next_back().map(|row| row.edition.at),
             held: state.held_marks(exam).map_or(0, |held| held.all().len() as u64),
             ..TestProgress::default()

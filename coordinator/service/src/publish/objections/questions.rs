@@ -154,6 +154,7 @@ async fn analysis(
             sitting,
             key_version: Some(version.0),
             item: None,
+            whole_test: false,
         };
         let mut reports = request.run(service.clone(), caller.clone()).await?.items;
         for one in &mut reports {

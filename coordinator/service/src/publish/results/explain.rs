@@ -15,7 +15,7 @@ use protocol::{
     paper::{Item, Paper},
     zone::Zone,
 };
-use results::{Attempt, Entry, Points, Row, Ruling, ScoredItem, Scorer, Status, keys};
+use results::{Attempt, Entry, Points, Row, Ruling, ScoredItem, Scorer, Status, keys, rules::Rounding};
 
 use super::{handler::on_exam, topics, view::View};
 use crate::{Caller, Handler, Service, ServiceError, lookup, prepare::papers::publish};
@@ -311,12 +311,21 @@ fn mark_steps(view: &View, entry: &Entry, row: &Row) -> Vec<String> {
             "The category is {category}{disability}, so the rule for {} applies.",
             rules.group(row.relaxation)
         ));
+        let how = match rounding {
+            Rounding::Exact => "Without rounding",
+            Rounding::MarksDown => "Rounded down to whole marks",
+            Rounding::PercentNearest => "With percentages rounded to whole numbers",
+        };
         steps.push(format!(
-            "It asks for {pass} of {}. With the rounding {rounding}, that is {needed}.",
+            "It asks for {pass} of {}. {how}, that is {needed}.",
             marks.max
         ));
     }
     steps
+}
+
+pub(super) fn status_in_words(status: Status) -> String {
+    status.to_string().replace('-', " ")
 }
 
 fn status_steps(zone: &Zone, view: &View, entry: &Entry, row: &Row) -> Vec<String> {
@@ -354,7 +363,7 @@ fn status_steps(zone: &Zone, view: &View, entry: &Entry, row: &Row) -> Vec<Strin
     let rank = rank.map(|rank| format!(", with rank {rank} of {}", view.results.ranked));
     steps.push(format!(
         "The status is {}{}.",
-        row.status,
+        status_in_words(row.status),
         rank.unwrap_or_default()
     ));
     steps

@@ -19,7 +19,7 @@ use protocol::{
 };
 use results::{Status, Table};
 
-use super::{difference, inputs, sheets::Sheets, stored, view::View};
+use super::{difference, explain::status_in_words, inputs, sheets::Sheets, stored, view::View};
 use crate::{
     Service, ServiceError, lookup,
     mark::doubts::{self, Batch, Finding},
@@ -118,7 +118,7 @@ pub(crate) fn key_effects(
             u64::from(did && !does && certified.contains(&sheets.table.entries()[place].candidate));
         if (from.total != to.total || did != does) && effect.candidates.len() < CHANGES_NAMED_MAX {
             let max = (from.max != to.max).then(|| format!("out of {} instead of {}", to.max, from.max));
-            let status = (did != does).then(|| format!("now {}", new.status));
+            let status = (did != does).then(|| format!("now {}", status_in_words(new.status)));
             effect.candidates.push(MarksChange {
                 candidate: sheets.table.entries()[place].candidate,
                 roll: sheets.names[place].roll().to_owned(),

@@ -131,7 +131,7 @@ impl<'a> Story<'a> {
         until_delivered(pc).await?;
         // A refused command is an entry too. With it, a new folder on the drive goes further than any earlier one.
         pc.board()
-            .ctl_output(&["district", "add", class::DISTRICT])
+            .ctl_output(&["district", "add", &class::DISTRICT.to_uppercase()])
             .await?;
         let said = self.drive.follow(&pc.data.join("coordinator")).await?;
         ensure!(said.contains("has everything"), "{said}");

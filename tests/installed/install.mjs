@@ -25,6 +25,11 @@ async function timed(machine, work) {
   return said;
 }
 
+/** The guide's command succeeds once more, and says that it changed nothing. */
+async function changesNothing(machine, words, instead = {}) {
+  assert.deepEqual(JSON.parse(await machine.do(`${fromGuide(words, instead)} --json 2>/dev/null`)), { changed: false });
+}
+
 export async function furtherCoordinator(machine, invitation) {
   machine.write("cluster.key", desk().read("/etc/pariksha/cluster.key"));
   await timed(machine, async () => {
@@ -53,13 +58,16 @@ export async function theCentre() {
     await desk().follow("sudo apt install ./pariksha-coordinator");
     return desk().follow("sudo pariksha-coordinator setup --cluster ");
   }));
+  await changesNothing(desk(), "sudo pariksha-coordinator setup --cluster ");
+  assert.match((await desk().try("sudo pariksha-coordinator setup --cluster Goa")).all, /--cluster is Maharashtra here/u);
   const [second, its] = [machines["centre-2"], await desk().follow("sudo parikshactl coordinator invite")];
   await second.follow("sudo apt install ./pariksha-coordinator");
   await second.do("sudo pariksha-coordinator setup --cluster Mistake");
   await second.do((await second.try(`sudo pariksha-coordinator setup ${its}`)).all.match(/belongs to another main server.*\n(.*)/u)[1]);
   await furtherCoordinator(second, its);
+  await changesNothing(second, "sudo pariksha-coordinator setup --cluster-key");
 
-  const [third, invitation] = [machines["centre-3"], await desk().follow("sudo parikshactl coordinator invite")];
+  const [third, invitation] = [machines["centre-3"], await desk().follow("sudo parikshactl coordinator invite", { "centre-2": "centre-3" })];
   await third.follow("sudo apt install ./pariksha-coordinator");
   third.write("cluster.key", "ab".repeat(32));
   assert.match((await third.try(`sudo pariksha-coordinator setup ${invitation} --cluster-key cluster.key`)).all, /FAULT key file/u);
@@ -72,6 +80,7 @@ export async function aDistrict() {
   await desk().follow("sudo parikshactl district add");
   const first = await invite("mumbai-1", "Mumbai");
   console.log(await node(machines["mumbai-1"], first.replace(/.{72}/gu, "$&\n")));
+  await changesNothing(machines["mumbai-1"], "sudo pariksha-node setup");
 
   await desk().do("sudo mkdir -p /media/stick");
   await desk().follow("sudo parikshactl node invite mumbai-2");

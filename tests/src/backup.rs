@@ -145,11 +145,13 @@ pub async fn until_current(cluster: &Cluster) -> Result<()> {
     until_current_after(cluster, jiff::Timestamp::now().as_millisecond()).await
 }
 
-/// Like [`until_current`], but does not wait for the next periodic write. It adds an existing district again: that
-/// changes nothing, but the backup writes at once after any command of staff.
+/// Like [`until_current`], but does not wait for the next periodic write. It adds an existing district in capitals: that
+/// is refused, but the backup writes at once after any command of staff.
 pub async fn flush(cluster: &Cluster, district: &str) -> Result<()> {
     let now = jiff::Timestamp::now().as_millisecond();
-    cluster.ctl_output(&["district", "add", district]).await?;
+    cluster
+        .ctl_output(&["district", "add", &district.to_uppercase()])
+        .await?;
     until_current_after(cluster, now).await
 }
 

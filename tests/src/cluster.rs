@@ -308,8 +308,8 @@ impl Cluster {
     /// Waits until a command gets into Raft's log. Coordinators that have just started name their last leader before one leads.
     pub async fn takes_commands(&self) -> anyhow::Result<()> {
         until("the centre takes commands", async || {
-            // Only an entry in the log gets this refusal.
-            let refused = format!("{:?}", self.ctl(&["district", "add", "pune"]).await);
+            // Only an entry in the log gets this refusal, of a name that is taken in another spelling.
+            let refused = format!("{:?}", self.ctl(&["district", "add", "PUNE"]).await);
             anyhow::ensure!(refused.contains("exists already"), "{refused}");
             Ok(())
         })

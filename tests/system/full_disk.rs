@@ -40,6 +40,18 @@ async fn a_full_disk_sends_candidates_to_the_other_node() -> anyhow::Result<()> 
         .iter()
         .map(|node| format!("http://localhost:{}", node.plain.port()))
         .collect();
+    let http = reqwest::Client::builder().no_proxy().tls_certs_only([]).build()?;
+    for (url, path, status) in [
+        (&urls[0], "live", 200),
+        (&urls[0], "ready", 503),
+        (&urls[1], "ready", 200),
+    ] {
+        assert_eq!(
+            http.get(format!("{url}/{path}")).send().await?.status(),
+            status,
+            "{url}/{path}"
+        );
+    }
     let mumbai = sign_ins.iter().filter(|one| one.district == "mumbai");
     for sign_in in mumbai {
         let mut client = crowd::client(urls.clone(), sign_in)?;

@@ -34,6 +34,7 @@ mod no_line;
 mod offices;
 mod older_ways;
 mod one_officer;
+mod operating;
 mod portal;
 mod qti;
 mod release;

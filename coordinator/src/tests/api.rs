@@ -74,7 +74,7 @@ async fn every_exit_code_means_what_help_says() {
     let cluster = Cluster::start().await;
     assert_eq!(cluster.ctl(&["district", "add", "Pune"]).await, 0);
     assert_eq!(
-        cluster.ctl(&["district", "add", "Pune"]).await,
+        cluster.ctl(&["district", "add", "PUNE"]).await,
         4,
         "the name is taken"
     );

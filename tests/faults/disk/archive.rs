@@ -54,7 +54,7 @@ fn moved(cluster: &Cluster) -> Result<usize> {
 async fn until_current_on_own_disk(cluster: &Cluster) -> Result<()> {
     let now = jiff::Timestamp::now().as_millisecond();
     // The backup writes at once after any command of staff, even a refused one.
-    cluster.ctl_output(&["district", "add", "pune"]).await?;
+    cluster.ctl_output(&["district", "add", "PUNE"]).await?;
     until("the backup on the own disk is current", async || {
         let status = ctl(cluster, "status").await?["own_disk_backup"].take();
         ensure!(

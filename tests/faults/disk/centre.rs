@@ -4,8 +4,9 @@
 use std::{fs, sync::Arc, time::Duration};
 
 use anyhow::{Context, ensure};
+use reqwest::StatusCode;
 use tests::{
-    cluster::{Cluster, PATIENCE, eventually},
+    cluster::{Cluster, PATIENCE, eventually, until},
     crowd::{self, Pace},
     disk::Disk,
     exam::Exam,
@@ -45,8 +46,8 @@ async fn one_waits(cluster: &Cluster) -> anyhow::Result<()> {
 async fn keep_writing(cluster: &Cluster, disk: &Disk) {
     loop {
         disk.leave_free(0);
-        // Refused or not, it is an entry in Raft's log.
-        let _ = cluster.ctl_output(&["district", "add", "Latur"]).await;
+        // It is refused, but it is an entry in Raft's log.
+        let _ = cluster.ctl_output(&["district", "add", "PUNE"]).await;
         tokio::time::sleep(Duration::from_secs(1)).await;
     }
 }
@@ -67,6 +68,26 @@ async fn all_write_again(cluster: &Cluster) -> anyhow::Result<()> {
             .all(|index| rows[index]["up"] == true)
             .then_some(())
             .ok_or_else(|| rows.to_string())
+    })
+    .await
+}
+
+async fn until_readiness_is(cluster: &Cluster, wanted: StatusCode) -> anyhow::Result<()> {
+    let client = reqwest::Client::builder()
+        .no_proxy()
+        .tls_certs_only([])
+        .tls_danger_accept_invalid_certs(true)
+        .build()?;
+    until("every coordinator's /ready says so", async || {
+        for place in cluster.plan.coordinators() {
+            let status = client
+                .get(format!("https://{}/ready", place.ops))
+                .send()
+                .await?
+                .status();
+            ensure!(status == wanted, "{}: {status}", place.name);
+        }
+        Ok(())
     })
     .await
 }
@@ -135,9 +156,10 @@ async fn full_disks_of_the_centre() -> anyhow::Result<()> {
             waits = one_waits(&cluster) => waits?,
             () = keep_writing(&cluster, &disk) => {}
         }
+        until_readiness_is(&cluster, StatusCode::SERVICE_UNAVAILABLE).await?;
         ensure!(cluster.process_ids().await? == before, "somebody has ended");
         disk.leave_free(ROOM_BYTES);
-        anyhow::Ok(())
+        until_readiness_is(&cluster, StatusCode::OK).await
     };
     let (memories, ()) = tokio::try_join!(crowd::sit_all(&cluster, &sign_ins, sitting, &exam, &PACE), fills)?;
     let counts = oracle::judge(&cluster, &exam, &memories, sitting).await?;

@@ -84,6 +84,19 @@ fn guesses_at_a_number_cost_work_and_its_owner_still_gets_in() {
 }
 
 #[test]
+fn a_forwarded_address_counts_only_from_a_proxy_that_the_setting_names() {
+    for (proxy, status) in [("127.0.0.1", 200), ("192.0.2.7", 429)] {
+        let mut portal = strict();
+        portal.settings.http.trusted_proxies = vec![proxy.to_owned()].try_into().unwrap();
+        portal.restart();
+        for number in 1..=3 {
+            sign_in(&portal, (CandidateId(number), &code(7)), &from("192.0.2.1")).assert(401);
+        }
+        sign_in(&portal, (ASHA, &portal.centre.codes[&ASHA]), &from("192.0.2.2")).assert(status);
+    }
+}
+
+#[test]
 fn an_address_that_counts_through_numbers_pays_and_cannot_name_another() {
     let portal = strict();
     let right = (ASHA, &*portal.centre.codes[&ASHA]);

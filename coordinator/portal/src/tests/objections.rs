@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 
 use super::{
     centre::{ABSENT, ASHA, BINA, HOUR_MS, START},
-    running::{Reply, Running},
+    running::{Reply, Running, eventually},
 };
 use crate::api::{EndedRound, MyObjection, Objecting, Refusal};
 
@@ -346,8 +346,11 @@ fn objections_from_several_devices_at_once_are_all_kept() {
 fn a_full_disk_refuses_cleanly_and_reading_goes_on() {
     let mut portal = Running::provisional();
     let stored: MyObjection = object(&portal, ASHA, "1/3", &json!({})).json();
+    portal.send("GET /ready", &[], b"").assert(200);
     portal.settings.disk.reserve_mib = u32::MAX;
     portal.restart();
+    portal.send("GET /ready", &[], b"").assert(503);
+    portal.send("GET /live", &[], b"").assert(200);
     let refused = object(&portal, ASHA, "1/4", &json!({"evidence": file(PDF)}));
     assert_eq!(
         (refused.refusal(507), evidence_files(&portal)),
@@ -360,6 +363,21 @@ fn a_full_disk_refuses_cleanly_and_reading_goes_on() {
         (vec![stored], 1)
     );
     assert!(portal.status().is_disk_full && portal.metric("disk_full") == Some(1));
+}
+
+#[test]
+fn a_portal_is_not_ready_while_its_folder_takes_no_file() {
+    let portal = Running::with(|_| ());
+    let (away, status) = (portal.folder.path().join("away"), || {
+        portal.send("GET /ready", &[], b"").status
+    });
+    fs::rename(portal.data(), &away).unwrap();
+    // A file in the folder's place still has a file system with free space.
+    fs::write(portal.data(), b"").unwrap();
+    eventually(|| status() == 503);
+    fs::remove_file(portal.data()).unwrap();
+    fs::rename(&away, portal.data()).unwrap();
+    eventually(|| status() == 200);
 }
 
 #[test]

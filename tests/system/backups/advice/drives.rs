@@ -148,7 +148,9 @@ impl Drives<'_> {
 
     /// Gives the backup something to write, as [`backup::flush`] does, and waits for an alarm with these words.
     async fn until_write_raises(&self, words: &str) -> Result<()> {
-        self.board.ctl_output(&["district", "add", DISTRICT]).await?;
+        self.board
+            .ctl_output(&["district", "add", &DISTRICT.to_uppercase()])
+            .await?;
         backup::until_alarm(self.board, words).await
     }
 

@@ -22,7 +22,7 @@ pub(super) fn outcome(
 ) -> Result<Option<Decided>, ServiceError> {
     let now = service.now();
     service.centre.read(|state| {
-        let Some(is_in_force) = is_in_force(state, act)? else {
+        let Some(is_in_force) = is_in_force(state, caller, act)? else {
             return Ok(None);
         };
         let mut pending = state.pending_requests(now);
@@ -46,7 +46,7 @@ pub(super) fn outcome(
 }
 
 /// Returns whether things are as `act` would leave them, or `None` if it is no set-up act.
-fn is_in_force(state: &State, act: &Act) -> Result<Option<bool>, ServiceError> {
+fn is_in_force(state: &State, caller: &Caller, act: &Act) -> Result<Option<bool>, ServiceError> {
     Ok(Some(match act {
         Act::Access(AccessChange::AddAccount(asked)) => {
             let held = state.account(&asked.name).ok().filter(|one| !one.is_removed);
@@ -74,7 +74,7 @@ fn is_in_force(state: &State, act: &Act) -> Result<Option<bool>, ServiceError> {
         // An approval by officers also confirms a link that one person approved before there were any.
         Act::Subject(SubjectCommand::Portal(PortalCommand::ApproveLinks(urls))) if !urls.is_empty() => {
             let needs_officers =
-                |url: &String| state.has_officers() && state.is_unconfirmed(&Grant::Link(url.clone()));
+                |url: &String| caller.officer().is_some() && state.is_unconfirmed(&Grant::Link(url.clone()));
             urls.iter()
                 .all(|url| state.may_link_to(url) && !needs_officers(url))
         }

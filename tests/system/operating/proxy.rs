@@ -83,8 +83,8 @@ impl Door {
 }
 
 async fn start_nginx(desk: &Desk) -> Result<Child> {
-    let program =
-        std::env::var_os("PARIKSHA_NGINX").context("PARIKSHA_NGINX is not set; tests/run sets it")?;
+    let unpacked = workspace().join("target/nginx/usr/sbin/nginx");
+    let program = std::env::var_os("PARIKSHA_NGINX").unwrap_or_else(|| unpacked.into());
     let folder = desk.path("logs");
     let mut site = block_lines(&workspace().join("docs/operating/automate.md"), &["nginx"])?.join("\n");
     let identity = desk.path(IDENTITY).display().to_string();
@@ -120,7 +120,11 @@ async fn start_nginx(desk: &Desk) -> Result<Child> {
     fs::write(folder.join("nginx.conf"), whole)?;
     let mut command = Command::new(program);
     command.arg("-p").arg(&folder).args(["-c", "nginx.conf"]);
-    let nginx = command.stdin(Stdio::null()).kill_on_drop(true).spawn()?;
+    let nginx = command
+        .stdin(Stdio::null())
+        .kill_on_drop(true)
+        .spawn()
+        .context("nginx cannot be started; `tests/run system` unpacks it")?;
     until("nginx listens", async || {
         Ok(tokio::net::TcpStream::connect(desk.address(Port::Nginx)).await?)
     })

@@ -9,6 +9,7 @@ import { FULL, inTurn } from "../drivers/full.mjs";
 import { bringAxe } from "../drivers/senses.mjs";
 import { PATIENCE_MS } from "../drivers/waiting.mjs";
 import { CONSOLE, path } from "./system.mjs";
+import { rawIn } from "./words.mjs";
 
 const SCREEN = { width: 1366, height: 768 };
 const RULES = { runOnly: ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"], rules: { "target-size": { enabled: true } } };
@@ -20,7 +21,23 @@ export const MARKUP = "'><u id=x>{count}&amp;";
 /** What was wrong with the pages that were looked at, by their names. */
 export const findings = new Map();
 
+/** The audit log is a signed record, and exam servers are invited into a district by its name. */
+const EXACT_PAGES = /^\/(people\/audit|machines)\b/u;
+
 export class Desk {
+  /** Whether the person knows tests only by their titles, and so must meet no raw form on any page. */
+  isLecturer = false;
+
+  /**
+   * Notes the raw forms of a page as findings.
+   * @param {string} [html] The default is the page that is open.
+   * @param {string} [address]
+   */
+  async checkWords(html, address = new URL(this.page.url()).pathname) {
+    if (!this.isLecturer || EXACT_PAGES.test(address)) return;
+    for (const found of rawIn(html ?? await this.page.content())) findings.set(`${address}: ${found}`, ["a raw form"]);
+  }
+
   /** Its tab shows nothing yet. */
   static async blank(device, address = CONSOLE) {
     // Otherwise the spinner of each form that waits is painted 60 times a second.
@@ -70,6 +87,7 @@ export class Desk {
 
   async press(name, within = "main") {
     await this.reach(this.page.locator(within).locator("a, button, summary").filter({ hasText: name }));
+    await this.checkWords();
     await this.page.keyboard.press("Enter");
   }
 
@@ -120,6 +138,7 @@ export class Desk {
     const { page } = this;
     const found = [];
     await page.locator("[data-load]").first().waitFor({ state: "detached" });
+    await this.checkWords();
     await bringAxe(page);
     await page.evaluate(() => scrollTo(0, 0));
     for (const colorScheme of colorSchemes()) {

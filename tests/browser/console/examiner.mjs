@@ -18,7 +18,7 @@ export class Examiner extends Desk {
   actions = [];
 
   static async signsIn(device, name) {
-    const examiner = Object.assign(new Examiner(), await Desk.open(device), { name });
+    const examiner = Object.assign(new Examiner(), await Desk.open(device), { name, isLecturer: true });
     await examiner.fill({ Name: name, Password: PASSWORD });
     await examiner.follow("Sign in");
     return examiner;
@@ -57,6 +57,7 @@ export class Examiner extends Desk {
       const html = await response.text();
       assert.doesNotMatch(html, /second officer|two officers|six digits/iu, address);
       read(html);
+      await this.checkWords(html, address);
       const base = loader ?? response.url();
       for (const [, kind, link] of html.matchAll(/(<a [^>]*?href|data-load)="([^"#]+)/gu)) {
         const url = new URL(link.replaceAll(/&(?:amp|#38);/gu, "&"), base);
@@ -70,13 +71,12 @@ export class Examiner extends Desk {
   }
 }
 
-/** `confirm` presses the form's button, and leaves an officer at the new account's page. */
+/** `confirm` presses the form's button, and returns the officer who has come to the invitation. */
 export async function addsExaminer(device, officer, fields, confirm) {
   await officer.go("People");
   await officer.press("Add an examiner…");
   await officer.fill(fields);
   const last = await confirm();
-  await last.press("Show the invitation");
   const desk = await activate(device, fields.Name, await last.page.locator(".secret").innerText());
   await desk.page.context().close();
 }

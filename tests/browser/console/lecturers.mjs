@@ -29,7 +29,10 @@ async function plans(device, { name, subject, student }) {
 async function seesNothingOf({ lecturer, addresses: own }, { subject, student, addresses }) {
   const typed = addresses.filter((address) => PRIVATE.test(address));
   for (const part of ["/proof", "/ranking", "/slips"]) assert.ok(typed.some((address) => address.endsWith(part)), part);
-  for (const address of typed) assert.ok([403, 404].includes((await lecturer.page.request.get(address)).status()), address);
+  for (const address of typed) {
+    const refusal = await lecturer.page.request.get(address);
+    assert.ok([403, 404].includes(refusal.status()) && !(await refusal.text()).includes(subject), address);
+  }
   for (const address of [...own, "/papers"]) {
     const text = await (await lecturer.page.request.get(address)).text();
     for (const words of [subject, student, "Unit 1"]) assert.ok(!text.includes(words), `${address} has ${words}`);
@@ -43,7 +46,6 @@ export async function twoLecturers(device) {
   for (const { name } of LECTURERS) {
     await addsExaminer(device, officer, { Name: name }, async () => {
       await officer.follow("Confirm");
-      await officer.follow(name, "#page");
       return officer;
     });
   }

@@ -17,7 +17,7 @@ export const [actions, retired] = [[], new Set()];
 class Teacher extends Desk {
   static async open(device, address) {
     actions.push("the printed link");
-    return Object.assign(new Teacher(), await Desk.open(device, address));
+    return Object.assign(new Teacher(), await Desk.open(device, address), { isLecturer: true });
   }
 
   async press(name, within) {

@@ -132,6 +132,25 @@ async function holdsMakeUp(teacher, lab, [, ravi, , vijay]) {
   assert.deepEqual(await marksOn(teacher), ["2", "0.75", "-0.5", "0.75"]);
 }
 
+/** Vijay and Ravi have equal marks. */
+async function sortsAndAnalyses(teacher) {
+  const firstNames = async () => (await teacher.page.locator("#marks tbody th a").allInnerTexts()).map((name) => name.split(" ")[0]).join();
+  await teacher.sees("Mean: 0.75 of 2");
+  for (const [column, names] of [["Marks", "Asha,रवी,Vijay,Sana"], ["Marks", "Sana,Vijay,रवी,Asha"], ["Name", "Asha,Sana,Vijay,रवी"]]) {
+    await teacher.follow(column, "#marks thead");
+    assert.equal(await firstNames(), names);
+  }
+  await teacher.follow("Sana Shaikh");
+  await teacher.look("class-student");
+  await teacher.go("Exams", "Unit 1", "Question analysis");
+  await teacher.sees("4 candidates, by their total");
+  assert.equal(await teacher.page.locator("[aria-labelledby=questions] tbody tr").count(), 2, "three papers have the same two questions");
+  await teacher.look("class-analysis");
+  await teacher.go("Report");
+  await teacher.look("class-report");
+  await teacher.page.goto("/exams/unit-1/ranking");
+}
+
 async function showsMarks(teacher, lab, [asha, ravi]) {
   const [, paper] = /papers\/(\w+)/u.exec(await teacher.page.getByText("The paper with its key").first().getAttribute("href"));
   const key = `api/v1/exams/unit-1/1/keys/${paper}`;
@@ -280,6 +299,7 @@ export async function wholeTerm(device) {
   await counted("the notice, both starts and the closing", 6, () => holdsBothBatches(teacher, lab, slips));
   await counted("a corrected key", 6, () => correctsKey(teacher, { "Question number": 1, "Right answer": "Queue" }));
   await holdsMakeUp(teacher, lab, slips);
+  await sortsAndAnalyses(teacher);
   const key = await showsMarks(teacher, lab, slips);
   await seesMarks(lab, slips[1]);
   await sharesTheBrowser(lab, slips);

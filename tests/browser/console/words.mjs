@@ -1,4 +1,5 @@
-// Words that no page may show, because Pariksha has another word for the same thing. The glossary is in docs/README.md.
+// Words that no page may show, because Pariksha has another word for the same thing, and the raw forms that a lecturer must not meet.
+// The glossary is in docs/README.md.
 
 /** Each retired word, and what to write in its place. */
 const RETIRED = [
@@ -16,11 +17,13 @@ const RETIRED = [
   [/(?<!\bexam\s)\bsticks?\b/giu, "exam stick, or USB drive"],
 ];
 
-/** Gives each retired word of a text, with its surroundings and the advice. */
-export const retiredIn = (text) => RETIRED.flatMap(([pattern, better]) => [...text.matchAll(pattern)].map(({ 0: word, index }) => {
+/** Gives each match of some patterns in a text, with its surroundings and the advice. */
+const matches = (patterns, text) => patterns.flatMap(([pattern, better]) => [...text.matchAll(pattern)].map(({ 0: word, index }) => {
   const around = text.slice(Math.max(0, index - 40), index + word.length + 40).replaceAll(/\s+/gu, " ");
   return `"${word}" in "${around}": write ${better}`;
 }));
+
+export const retiredIn = (text) => matches(RETIRED, text);
 
 /** The same for all that a page can show or read out, folded parts included. Commands and file names in `<code>` keep their words,
  * and so does the part of the new exam's form that is for a class. */
@@ -36,3 +39,20 @@ export async function retiredOn(page) {
     return read(document.documentElement).replaceAll(/( +\|)+/gu, " |");
   }));
 }
+
+/** Each form that only the command line and JSON should have, and what a lecturer reads in its place. */
+const RAW = [
+  [/\b\d+v\d+\b/gu, "the paper's title"],
+  [/(?<!\bno )\bsitting \d+\b/giu, "the batch's title"],
+  [/\b\d+[hms]\b/gu, "the length in words"],
+  [/\bCampus\b/gu, "nothing, on one PC"],
+  [/\b(not-qualified|not-received|not-begun|handed-in|under-way|marks-down|percent-nearest|in-time-only|as-scored)\b/giu, "words"],
+  [/(?<![\d.])\d+\.\d{3,}(?!\.?\d)/gu, "a rounded figure"],
+];
+
+/**
+ * Gives each raw form in the text of a page, folded parts included. Commands and file names in `<code>` keep theirs.
+ * @param {string} html
+ * @returns {string[]}
+ */
+export const rawIn = (html) => matches(RAW, html.replaceAll(/<(script|style|code|textarea)\b.*?<\/\1>/gsu, " ").replaceAll(/(\s*<[^>]*>)+\s*/gu, " | "));

@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 
 use super::{
     super::{
-        board::Board,
+        board::{Board, refused},
         hall::{answered, submitted},
     },
     ESHA, Held,
@@ -30,6 +30,30 @@ async fn hand_in(board: &Board, attempt: (u32, u32), [first, second]: [Response;
 async fn doubtful_keys(board: &Board, test: &Held) -> Vec<Value> {
     let shown = board.get(ESHA, &test.path("shown-marks")).await.unwrap();
     shown["doubtful_keys"].as_array().unwrap().clone()
+}
+
+async fn the_whole_test_has_each_question_once(board: &Board, [first, make_up]: [u32; 2], why: &str) {
+    let path = format!("sittings/{make_up}/analysis?whole_test=true");
+    let whole = board.get(ESHA, &path).await.unwrap();
+    assert_eq!(whole["totals"], json!({ "0": 4, "1": 2 }));
+    let copies = |[one, other]: [u16; 2]| json!([{ "sitting": first, "item": one }, { "sitting": make_up, "item": other }]);
+    assert_eq!(
+        whole["copies"],
+        json!({ "1": copies([1, 2]), "2": copies([2, 1]) })
+    );
+    let (choice, typed) = (&whole["items"][0], &whole["items"][1]);
+    let given = &choice["given"][0];
+    assert_eq!(
+        json!([
+            given["words"],
+            given["candidates"],
+            typed["candidates"],
+            typed["facility"]
+        ]),
+        json!(["Queue", 6, 6, "0.3333"])
+    );
+    assert_eq!(whole["doubts"]["1"]["why"], why);
+    refused(board.get(ESHA, &format!("{path}&item=1")).await, "one paper");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -78,6 +102,8 @@ async fn a_test_and_its_make_up_doubt_a_key_together_and_a_typed_spelling_is_acc
         typed[0],
         json!({ "answer": "color", "candidates": 3, "also": "color" })
     );
+
+    the_whole_test_has_each_question_once(&board, [test.sitting, make_up], why).await;
 
     // Accepting the asterisk accepts nothing else, and both papers get the correction.
     let file = format!("item,key,also\n1,,{}\n2,A,\n", typed[1]["also"].as_str().unwrap());

@@ -273,6 +273,35 @@ async fn a_trainer_sees_and_prints_only_her_own_groups() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_unsupervised_round_says_so_and_offers_no_move_once_it_has_opened() {
+    let stage = Stage::set().await;
+    stage.import(LIST).await;
+    let slots = [json!({ "name": "Open", "time": "+2h" })];
+    let round = json!({ "title": "Reading", "unsupervised": true, "open_days": 2, "slots": slots });
+    let (path, body) = (
+        "programmes/fln/rounds-from-file?confirmed=true",
+        format!("{round}\n{PAPER}"),
+    );
+    stage.board.send(MEERA, path, &body).await.unwrap();
+    stage.until(|round| round["planning"].is_null()).await;
+    let page = async || {
+        stage
+            .page((MEERA, ROUND), "round-unsupervised", "It is unsupervised")
+            .await
+    };
+    assert!(page().await.contains("id=\"move\""));
+
+    let now = json!({ "slots": [{ "name": "Open", "time": "now" }] });
+    let path = format!("{ROUND}/move?confirmed=true");
+    stage.board.post(MEERA, &path, now.clone()).await.unwrap();
+    stage.until(|round| round["can_change"] == false).await;
+    let html = page().await;
+    assert!(!html.contains("id=\"move\"") && !html.contains("id=\"cancel\""));
+    refused(stage.board.post(MEERA, &path, now).await, "still to open");
+    stage.board.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_large_round_is_one_row_in_lists_and_opens_by_district() {
     let (trainers, people) = (21, 63);
     let (stage, mut list) = (Stage::set().await, "ID,Name,District,Trainer,Batch\n".to_owned());

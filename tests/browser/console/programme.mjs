@@ -1,13 +1,15 @@
 // A programme's story. Officers approve it and its certificate once. Its manager imports the list, and holds two rounds in two districts,
 // one of them behind a cut line. A teacher moves between the rounds, a trainer sees her own group, and a teacher opens her certificate.
+// The institute's own system then holds a third round.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { go, isAtDistrict, question, setting, telling } from "../drivers/page.mjs";
 import { Person } from "../drivers/person.mjs";
 import { slipsOf } from "./class.mjs";
+import { OwnSystem, generatesClient } from "./connect.mjs";
 import { Examiner, begins, questions } from "./examiner.mjs";
 import { activate } from "./people.mjs";
-import { Candidate, eventually, file, local } from "./system.mjs";
+import { Candidate, ctl, eventually, file, local } from "./system.mjs";
 
 /** The presses and fields from the first sign-in to a planned round, and from a round's page to the next round. */
 const [FIRST_ROUND_MAX, NEXT_ROUND_MAX] = [15, 5];
@@ -150,7 +152,41 @@ async function opensHerCertificate(device, { candidate, code }) {
   });
 }
 
-export async function holdsTwoRounds(device) {
+/** Asha enters by the script's link alone. Returns the device of the teacher who has moved back to her district. */
+async function thirdRoundIsSat(device, system, slips, earlier) {
+  assert.equal(await system.script("people", list("Mumbai")), "3");
+  assert.equal(await system.script("plan", "now"), "3");
+  const [mumbai, pune] = [await sittingOf(slips[ASHA], earlier), await sittingOf(slips[SANA], earlier)];
+  await (await beginsInBrowser(device, { address: await system.script("link", "3", "MH1") }))();
+  await (await begins(slips[SANA], pune, [2, 2]))();
+  const mover = new Candidate(slips[ASHA].address, slips[MOVER].candidate, slips[MOVER].code);
+  await mover.begin(mumbai, [{ choice: 1 }, { choice: 1 }]);
+  await mover.handIn();
+  return mover;
+}
+
+async function ownSystemFollows(device, manager, slips, earlier) {
+  await generatesClient();
+  const [[{ name: programme }], [session]] = [await ctl("programme", "list"), await manager.page.context().cookies()];
+  const system = await OwnSystem.connects(programme, session.value);
+  const mover = await thirdRoundIsSat(device, system, slips, earlier);
+  const first = await system.copies({ MH1: ["1/2", "2/2", "1/2"], MH2: ["0/2", "2/2", "2/2"], MH3: ["1/2", "1/2", "0/2"] });
+  assert.deepEqual(first.certificates.map(({ id }) => id), ["MH1", "MH2"]);
+
+  // The ruling makes the second option right in all six tests, and gives Sana her certificate. The late answer chooses it too.
+  const { paper, item } = (await system.asManager("round", "questions", programme)).questions.find((one) => one.question.startsWith("Who leads"));
+  await system.asManager("paper", "key", "correct", paper, file("key.csv", ["item,key", `${item},B`]), "--yes");
+  await mover.call("attempt/responses", { responses: [{ item, seq: 9, response: { choice: 2 }, marked: false }] });
+  const ruled = { MH1: ["2/2", "1/2", "2/2"], MH3: ["2/2", "2/2", "1/2"] };
+  const { marks } = await system.copies({ ...ruled, MH2: ["1/2", "1/2", "held-back"] });
+
+  await system.asManager("test", "decide", marks.find(({ status }) => status === "held-back").test, "--count");
+  await eventually(async () => assert.equal((await system.asManager("programme", "certificates", "show", programme)).counts.valid, 3));
+  const last = await system.copies({ ...ruled, MH2: ["1/2", "1/2", "2/2"] });
+  assert.deepEqual(last.certificates.map(({ id }) => id), ["MH1", "MH2", "MH3"]);
+}
+
+export async function holdsRounds(device) {
   const manager = await Examiner.signsIn(device, MANAGER);
   await manager.follow("Import the list…");
   await imports(manager, "Mumbai", "3 added");
@@ -170,8 +206,10 @@ export async function holdsTwoRounds(device) {
   manager.counts("the next round", NEXT_ROUND_MAX);
   const after = await printsSlips(manager);
   assert.deepEqual(after[MOVER], { ...before[MOVER], address: before[SANA].address }, "he keeps his slip, and sits in Pune");
+  const held = [...sittings];
   for (const [name, choices] of [[ASHA, [1, 1]], [MOVER, [1, 1]], [SANA, [1, 2]]]) {
-    await (await begins(after[name], await sittingOf(after[name], sittings), choices))();
+    held.push(await sittingOf(after[name], sittings));
+    await (await begins(after[name], held.at(-1), choices))();
   }
   await manager.sees("Marks are shown in 2 of 2 tests");
 
@@ -188,4 +226,5 @@ export async function holdsTwoRounds(device) {
   await manager.page.goto("/");
   await trainerSeesHerOwn(device, manager);
   await opensHerCertificate(device, after[MOVER]);
+  await ownSystemFollows(device, manager, after, held);
 }

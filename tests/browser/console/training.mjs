@@ -10,7 +10,7 @@ import { CREATE, slipsOf } from "./class.mjs";
 import { findings } from "./desk.mjs";
 import { Examiner, addsExaminer, begins, questions } from "./examiner.mjs";
 import { firstOfficers } from "./people.mjs";
-import { MANAGER, holdsTwoRounds, officersApprove } from "./programme.mjs";
+import { MANAGER, holdsRounds, officersApprove } from "./programme.mjs";
 import { ctl, file, inIndia } from "./system.mjs";
 
 /** The presses and fields from signing in to the shown marks, and from there to those of the post-test. */
@@ -110,7 +110,7 @@ async function looksAround(examiner) {
 
 test("an examiner and a programme hold a pre-test and a post-test without an officer", () => withDevices(async ({ device }) => {
   const prepared = await officersPrepare(device);
-  await Promise.all([holdsBothTests(device).then(looksAround), holdsTwoRounds(device)]);
+  await Promise.all([holdsBothTests(device).then(looksAround), holdsRounds(device)]);
   const later = (await auditLog()).filter(({ number }) => number > prepared);
   assert.deepEqual(later.filter(({ by, outcome }) => by.startsWith("officer ") || outcome === "requested"), []);
   for (const actor of [`examiner ${EXAMINER}`, `manager ${MANAGER}`]) assert.ok(later.some(({ by }) => by.startsWith(actor)), actor);

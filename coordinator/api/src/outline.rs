@@ -20,5 +20,5 @@ pub use self::{
     acts::act,
     blocks::{Audience, Block, Outline, Reader, Tone},
     labels::{Label, field_label},
-    line::{Grouped, Line, Span, capitalised, counted, in_groups, message, quiet, strong, tag},
+    line::{Grouped, Line, Span, capitalised, counted, in_groups, length, message, quiet, strong, tag},
 };

@@ -67,22 +67,8 @@ pub(crate) trait Millis: Copy + TryInto<i64> {
         self.formatted("%Y-%m-%dT%H:%M")
     }
 
-    /// Formats a duration, rounded up to whole minutes. From 48 hours on it shows whole days.
     fn length(self) -> String {
-        let minutes = self
-            .try_into()
-            .unwrap_or(i64::MAX)
-            .unsigned_abs()
-            .div_ceil(60_000);
-        match (minutes / 60, minutes % 60) {
-            (0, minutes) => t("format.minutes_min").with("minutes", minutes),
-            (hours @ 48.., _) => t("common.days_days").with("days", hours / 24),
-            (hours, 0) => t("format.hours_h").with("hours", hours),
-            (hours, minutes) => t("format.hours_h_minutes_min")
-                .with("hours", hours)
-                .with("minutes", minutes),
-        }
-        .into()
+        ops_api::outline::length(self.try_into().unwrap_or(i64::MAX))
     }
 }
 

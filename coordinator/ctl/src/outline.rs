@@ -147,7 +147,6 @@ pub(crate) fn line(line: &Line) -> String {
         Span::Tag(text) => format!("[{}]", printable(text)),
         Span::Message(text) => printable(text) + if text.ends_with(['.', '?', '!']) { "" } else { "." },
         Span::Time(at, other) => times::near(*at, *other),
-        Span::Length(ms) => times::length(*ms),
         Span::Break => "\n".to_owned(),
         Span::Candidate(number) => number.to_string(),
         Span::Page(..) | Span::NewTab(..) | Span::File(..) | Span::Choice { .. } => String::new(),

@@ -287,3 +287,25 @@ fn difference(row: &DifferenceRow) -> Vec<Line> {
         by
     ]
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_board_reads_of_two_officers_and_an_examiner_reads_of_batches() {
+        let one = serde_json::json!({"count": 1, "first": [7]});
+        let found = serde_json::json!({
+            "sittings": [1], "registered": 2, "attempts": 1, "irregularities": [],
+            "open": one, "cancelled": one, "disputed": one, "late": one,
+            "nodes": [{"node": "pune-1", "district": "Pune", "is_heard": false, "undelivered": 0}],
+            "differences": {"exam": "tet", "count": 1, "unusual": [], "groups": []},
+        });
+        let found = serde_json::from_str(&found.to_string()).unwrap();
+        let counts = [Reader::Board, Reader::Alone, Reader::Examiner].map(|reader| {
+            let text = format!("{:?}", Outline::new(|out| closing(out, &found, reader)));
+            ["officers", "batch"].map(|word| text.matches(word).count())
+        });
+        assert_eq!(counts, [[4, 0], [0, 0], [0, 2]]);
+    }
+}

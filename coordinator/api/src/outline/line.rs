@@ -21,8 +21,6 @@ pub enum Span {
     Number(String),
     /// A time. Its date is left out if it is that of the second time.
     Time(i64, Option<i64>),
-    /// A duration in milliseconds.
-    Length(i64),
     Break,
     Candidate(CandidateId),
     /// A text and an address. A terminal prints only the text.
@@ -174,6 +172,17 @@ pub fn counted(count: impl Grouped + Copy, pattern: &'static str) -> String {
             None => piece,
         });
     pieces.collect::<String>().replace('#', &count)
+}
+
+/// Formats a duration, rounded up to whole minutes. From 48 hours on it shows whole days.
+pub fn length(ms: i64) -> String {
+    let minutes = ms.unsigned_abs().div_ceil(60_000);
+    match (minutes / 60, minutes % 60) {
+        (0, minutes) => format!("{minutes} min"),
+        (hours @ 48.., _) => format!("{} days", hours / 24),
+        (hours, 0) => format!("{hours} h"),
+        (hours, minutes) => format!("{hours} h {minutes} min"),
+    }
 }
 
 pub fn capitalised(text: &str) -> String {

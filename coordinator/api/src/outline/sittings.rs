@@ -7,7 +7,7 @@ use super::{
         Outline,
         Tone::{Look, Note, Plain, Quiet, Warning},
     },
-    line::{Grouped, Line, Span, counted, quiet, strong, tag},
+    line::{Grouped, Line, Span, counted, length, quiet, strong, tag},
     results,
 };
 use crate::{
@@ -114,13 +114,13 @@ pub fn terms(terms: &DistrictTerms, now: i64) -> Line {
     if let Some(why) = &terms.cancelled {
         return strong(format!("Cancelled: {why}")).into();
     }
-    let length = |ms: u32| (ms > 0).then_some(Span::Length(ms.into()));
+    let added = |ms: u32| (ms > 0).then(|| length(ms.into()));
     words![
         Span::Time(terms.opens, Some(now)),
         "–",
         Span::Time(terms.closes, Some(terms.opens)),
-        length(terms.late_ms).map(|length| words![", ends", length, "later"]),
-        length(terms.more_time_ms).map(|length| words![",", length, "more"]),
+        added(terms.late_ms).map(|time| tag(format!("ends {time} later"))),
+        added(terms.more_time_ms).map(|time| tag(format!("{time} more"))),
         (terms.moved_ms != 0).then(|| tag("moved")),
         terms.reserve.map(|_| tag(format!("Paper {}", terms.paper))),
         terms.reserve.map(|id| Span::Hint(format!("as sitting {id}"))),
@@ -143,7 +143,7 @@ pub(super) fn releases(out: &mut Outline, plan: &ReleasesPreview) {
             let paper = words![strong(format!("Paper {}", one.paper)), tag(origin), Span::Break];
             let lead = one
                 .lead_ms()
-                .map(|ms| words!["That is", Span::Length(ms), "before its last sitting opens."]);
+                .map(|ms| strong(format!("That is {} before its last sitting opens.", length(ms))));
             out.say(Plain, words![paper, when, Span::Time(one.at, None), ".", lead]);
             out.list(Plain, Line::default(), one.sittings.iter().map(affected));
         }

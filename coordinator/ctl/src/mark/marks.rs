@@ -228,7 +228,9 @@ pub(crate) async fn save(
     output: &Output,
 ) -> Result<(), Failure> {
     let mut response = output.spin("asking", client.download(request)).await?;
-    if let Some(path) = out.filter(|path| table_file::is_wanted(path)) {
+    if let Some(path) = out
+        && table_file::is_workbook(path)?
+    {
         table_file::save(&mut response, Layout::Table, path).await?;
         output.note(&format!("it is in {}", path.display()));
         return Ok(());

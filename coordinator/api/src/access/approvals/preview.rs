@@ -1,4 +1,4 @@
-//! What an act would do, as both officers read it. Clients render this one type before the first approval and before the second.
+//! What an act would do, as both officers read it. [`crate::outline`] words this one type, before the first approval and before the second.
 
 use serde::Serialize;
 

@@ -100,9 +100,11 @@ async function firstRoundIsSat(device, manager, slips) {
   for (const handIn of handIns) await handIn();
   await manager.sees("Marks are shown in 1 of 2 tests");
   await manager.sees("Pune", "#needs");
+  assert.equal(await manager.page.locator("#move, #cancel").count(), 0, "all its tests have opened");
   await manager.look("round");
   const round = manager.page.url();
   await manager.follow(TRAINERS.Pune, "#groups");
+  await manager.sees(`${TITLE} holds it in Pune`);
   await manager.sees("pune-1", "#waiting");
   await manager.sees("these names may be out of date", "#who-sits");
   await manager.look("test-waiting");

@@ -2,6 +2,7 @@
 //! tests fail when a file is out of date, and rewrite it when `PARIKSHA_UPDATE_DOCS=1` is set.
 
 mod examples;
+mod maps;
 mod tags;
 
 use std::{any::TypeId, collections::BTreeSet, path::Path};
@@ -182,7 +183,7 @@ fn document() -> String {
         examples,
         other_schemas: vec![Type::of::<AttemptRow>()],
     };
-    api.document()
+    maps::named(&api.document())
 }
 
 /// Whether an examiner may call an operation, for herself or as a trainer.

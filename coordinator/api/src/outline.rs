@@ -20,5 +20,15 @@ pub use self::{
     acts::act,
     blocks::{Audience, Block, Outline, Reader, Tone},
     labels::{Label, field_label},
-    line::{Grouped, Line, Span, capitalised, counted, in_groups, length, message, quiet, strong, tag},
+    line::{Grouped, Line, Span, capitalised, in_groups, length},
 };
+
+/// What a module that words a preview needs.
+pub mod prelude {
+    pub use super::{
+        blocks::{Tone::*, *},
+        labels::*,
+        line::*,
+    };
+    pub use crate::{cells, words};
+}

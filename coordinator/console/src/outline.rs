@@ -78,10 +78,7 @@ fn long_message(line: &Line) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
-    use ops_api::{
-        cells,
-        outline::{message, quiet, strong, tag},
-    };
+    use ops_api::outline::prelude::{cells, message, quiet, strong, tag};
 
     use super::*;
 
@@ -107,7 +104,7 @@ mod tests {
         })
         .html();
         assert!(!html.contains("<script") && html.contains("script"), "{html}");
-        let hint = Outline::new(|out| out.say(Tone::Look, Span::Hint("--also".into())));
+        let hint = Outline::new(|out| out.look(Span::Hint("--also".into())));
         assert_eq!(hint.html().trim(), "");
     }
 }

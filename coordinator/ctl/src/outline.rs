@@ -114,7 +114,7 @@ fn block(block: &Block, shown_max: usize) -> Vec<String> {
             is_open,
             content,
         } => {
-            let is_whole = *is_open || *tone == Tone::Warning;
+            let is_whole = *is_open || matches!(tone, Tone::Note | Tone::Warning);
             let content = blocks(content, if is_whole { usize::MAX } else { FOLDED_MAX });
             let title = format!("{}{}:", prefix(*tone), line(title));
             [title]

@@ -1,7 +1,7 @@
 //! Chooses the wording of an act that needs approval.
 
 use super::{
-    blocks::{Audience, Outline, Tone},
+    blocks::{Audience, Outline},
     closings, keys, people, programmes, results, sittings,
 };
 use crate::access::approvals::ActPreview;
@@ -17,7 +17,7 @@ pub fn act(preview: &ActPreview, audience: Audience<'_>) -> Outline {
             ActPreview::Marks(marks) => keys::marks(out, marks),
             ActPreview::Closing(found) => closings::closing(out, found, audience.reader),
             ActPreview::Exception(exception) => closings::exception(out, exception, audience.reader),
-            ActPreview::WriteOff(site) => out.say(Tone::Plain, closings::outstanding(site)),
+            ActPreview::WriteOff(site) => out.say(closings::outstanding(site)),
             ActPreview::Rules(rules) => results::rules(out, rules, audience.exam),
             ActPreview::Order(order) => results::order(out, order),
             ActPreview::Adjustment(order) => results::adjustment(out, order),

@@ -1,6 +1,9 @@
 //! The blocks that an outline is made of, and whom it is worded for.
 
-use super::line::{Grouped, Line, counted, message};
+use super::line::{Grouped, Line, message};
+
+const UNFOLDED_MAX: usize = 10;
+const LISTED_MAX: usize = 1_000;
 
 /// Whom texts are worded for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -53,7 +56,7 @@ pub enum Block {
     Facts(Vec<(&'static str, Line)>),
     /// A header and rows.
     Table(Vec<&'static str>, Vec<Vec<Line>>),
-    /// Details under a title. A terminal shortens those that are not open, unless their tone is [`Tone::Warning`].
+    /// Details under a title. A terminal shortens those that are not open, unless their tone is `Note` or `Warning`.
     Folded {
         tone: Tone,
         title: Line,
@@ -75,7 +78,18 @@ impl Tone {
     }
 }
 
+/// Declares a method for each tone, which adds a paragraph.
+macro_rules! paragraphs {
+    ($($method:ident: $tone:ident),*) => {
+        $(pub fn $method(&mut self, line: impl Into<Line>) {
+            self.paragraph(Tone::$tone, line);
+        })*
+    };
+}
+
 impl Outline {
+    paragraphs!(say: Plain, aside: Quiet, note: Note, good: Good, look: Look, warn: Warning);
+
     pub fn new(fill: impl FnOnce(&mut Self)) -> Self {
         let mut outline = Self::default();
         fill(&mut outline);
@@ -94,22 +108,22 @@ impl Outline {
         self.0.push(Block::Subheading(line.into()));
     }
 
-    pub fn say(&mut self, tone: Tone, line: impl Into<Line>) {
+    fn paragraph(&mut self, tone: Tone, line: impl Into<Line>) {
         let line: Line = line.into();
         if !line.0.is_empty() {
             self.0.push(Block::Text(tone, line, Vec::new()));
         }
     }
 
-    /// Adds `pattern` as [`counted`] fills it in, unless `count` is zero.
+    /// Adds `pattern` as [`Grouped::counted`] fills it in, unless `count` is zero.
     pub fn say_count(&mut self, tone: Tone, count: impl Grouped + Copy, pattern: &'static str) {
-        self.say(tone, (count.grouped() != "0").then(|| counted(count, pattern)));
+        self.paragraph(tone, (count.grouped() != "0").then(|| count.counted(pattern)));
     }
 
     /// Adds each of the service's messages as a paragraph.
     pub fn messages(&mut self, tone: Tone, all: impl IntoIterator<Item: Into<String>>) {
         for text in all {
-            self.say(tone, message(text));
+            self.paragraph(tone, message(text));
         }
     }
 
@@ -118,6 +132,10 @@ impl Outline {
         if !items.is_empty() {
             self.0.push(Block::Text(tone, line.into(), items));
         }
+    }
+
+    pub fn items(&mut self, items: impl IntoIterator<Item: Into<Line>>) {
+        self.list(Tone::Plain, Line::default(), items);
     }
 
     pub fn counts(&mut self, all: impl IntoIterator<Item = (&'static str, u64)>) {
@@ -159,6 +177,22 @@ impl Outline {
         }
     }
 
+    /// Adds a list that has the first of `count` entries, under the counted `title`. A long one is folded.
+    pub fn fold_list(
+        &mut self,
+        tone: Tone,
+        title: &'static str,
+        count: usize,
+        items: impl IntoIterator<Item: Into<Line>>,
+    ) {
+        let items: Vec<_> = items.into_iter().take(LISTED_MAX).collect();
+        let shown = items.len();
+        self.fold(tone, count.counted(title), count <= UNFOLDED_MAX, |out| {
+            out.items(items);
+            out.first_of(shown, count as u64);
+        });
+    }
+
     pub fn part(&mut self, name: &'static str, fill: impl FnOnce(&mut Self)) {
         let content = Self::new(fill);
         if !content.0.is_empty() {
@@ -170,7 +204,7 @@ impl Outline {
     pub fn first_of(&mut self, shown: usize, all: u64) {
         if all > shown as u64 {
             let text = format!("These are the first {} of {}.", shown.grouped(), all.grouped());
-            self.say(Tone::Quiet, text);
+            self.paragraph(Tone::Quiet, text);
         }
     }
 }

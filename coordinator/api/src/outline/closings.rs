@@ -2,22 +2,13 @@
 
 use protocol::wording::first_few;
 
-use super::{
-    blocks::{
-        Outline, Reader,
-        Tone::{Good, Look, Plain, Unknown},
-    },
-    labels::field_label,
-    line::{Line, Span, capitalised, counted, message, quiet, strong, tag},
-    people, results,
-};
+use super::{people, prelude::*, results};
 use crate::{
-    OutstandingSite, cells,
+    OutstandingSite,
     close::{
         closings::{ClosingPreview, ExceptionPreview, MissingNode, SheetChange},
         differences::{Attention, DifferenceRow, Differences},
     },
-    words,
 };
 
 /// A change of details covers at most this many sheets, and an officer must see every name that changes.
@@ -36,49 +27,44 @@ pub(super) fn closing(out: &mut Outline, found: &ClosingPreview, reader: Reader)
     ]);
     let numbers = first_few(&found.sittings, usize::MAX);
     let covered = (!numbers.is_empty()).then(|| format!("It covers sittings {numbers}."));
-    out.say(Plain, covered.map(Span::Hint));
+    out.say(covered.map(Span::Hint));
     deliveries(out, found, reader);
     attempts(out, found, reader);
     let irregular = &found.irregularities;
-    let count = counted(
-        irregular.len(),
-        "# {irregularity is|irregularities are} recorded.",
-    );
+    let count = irregular
+        .len()
+        .counted("# {irregularity is|irregularities are} recorded.");
     let lead = words![strong(count), "Make sure that there was a good reason."];
     out.list(Look, lead, irregular.iter().map(message));
-    out.say(
-        Good,
-        irregular.is_empty().then_some("No irregularity is recorded."),
-    );
+    out.good(irregular.is_empty().then_some("No irregularity is recorded."));
     out.add(people::to_check(&found.people));
     differences(out, &found.differences, reader);
     signs_differently(out, &found.signs_differently);
     if let Some(cases) = &found.cases {
         let page = Span::Page("See the cases", "/cases".into());
         let hint = Span::Hint("`parikshactl case list` has them, and results can be withheld later.".into());
-        out.say(
-            Look,
-            words![message(cases), "They stay open after the closing.", page, hint],
-        );
+        out.look(words![
+            message(cases),
+            "They stay open after the closing.",
+            page,
+            hint
+        ]);
     }
     if let Some(scale) = &found.scale {
         out.add(results::scale(scale));
         let address = format!("/exams/{}/rules#scale", scale.exam);
-        out.say(Plain, Span::Page("Change the rules", address));
+        out.say(Span::Page("Change the rules", address));
     }
     let does =
         "Closing writes an answer sheet for each candidate, and opens the answer key. It cannot be undone.";
     let takes = for_board(reader, "two officers and a reason.", "a reason.");
-    out.say(
-        Plain,
-        format!("{does} Afterwards, each change to a sheet takes {takes}"),
-    );
+    out.say(format!("{does} Afterwards, each change to a sheet takes {takes}"));
     // The console shows the refusal in the place of its button.
     let refusal = found
         .refusal
         .as_ref()
         .map(|why| format!("NOT POSSIBLE NOW: {why}"));
-    out.say(Plain, refusal.map(Span::Hint));
+    out.say(refusal.map(Span::Hint));
 }
 
 fn for_board(reader: Reader, board: &'static str, others: &'static str) -> &'static str {
@@ -89,47 +75,37 @@ fn deliveries(out: &mut Outline, found: &ClosingPreview, reader: Reader) {
     let admitted = for_board(reader, "when two officers admit it", "only by an exception");
     let wait = format!("Wait if you can. What arrives after the closing is kept, and counts {admitted}.");
     if !found.outstanding.is_empty() {
-        let count = counted(
-            found.outstanding.len(),
-            "# {place has|places have} not delivered all answers.",
-        );
+        let count = found
+            .outstanding
+            .len()
+            .counted("# {place has|places have} not delivered all answers.");
         let signs = "The closing signs this list. Nobody there is called absent.";
-        out.list(
-            Unknown,
-            words![strong(count), signs, wait],
-            found.outstanding.iter().map(outstanding),
-        );
+        let sites = found.outstanding.iter().map(outstanding);
+        out.list(Unknown, words![strong(count), signs, wait], sites);
     } else if !found.nodes.is_empty() {
-        let count = counted(
-            found.nodes.len(),
-            "# exam {server|servers} may hold more answers.",
-        );
-        out.list(
-            Unknown,
-            words![strong(count), wait],
-            found.nodes.iter().map(missing_node),
-        );
+        let count = found
+            .nodes
+            .len()
+            .counted("# exam {server|servers} may hold more answers.");
+        let nodes = found.nodes.iter().map(missing_node);
+        out.list(Unknown, words![strong(count), wait], nodes);
     } else {
         let text = match found.open.count + found.cancelled.count {
             0 => "Everybody who began has handed in, and every exam server has delivered everything.",
             _ => "Every exam server has delivered everything.",
         };
-        out.say(Good, text);
+        out.good(text);
     }
 }
 
 pub(super) fn outstanding(site: &OutstandingSite) -> Line {
-    let written_off = site.written_off.as_ref().map(|one| {
-        words![
-            strong("Written off:"),
-            format!("“{}”, by {}.", one.reason, one.by)
-        ]
-    });
+    let written_off = site.written_off.as_ref();
+    let written_off = written_off.map(|one| format!("Written off by {}: “{}”.", one.by, one.reason));
     words![
         Span::Hint(format!("Sitting {},", site.sitting)),
         Span::Link(site.name(), format!("/sittings/{}#outstanding", site.sitting)),
         ":",
-        written_off,
+        written_off.map(strong),
         format!("{}.", site.detail())
     ]
 }
@@ -140,7 +116,9 @@ fn missing_node(one: &MissingNode) -> Line {
     } else {
         "is not heard"
     };
-    let missing = counted(one.undelivered, "At least # {record is|records are} missing.");
+    let missing = one
+        .undelivered
+        .counted("At least # {record is|records are} missing.");
     let node = format!("{}, {}: {state}.", one.district, one.node);
     words![node, (one.undelivered > 0).then(|| quiet(missing))]
 }
@@ -173,19 +151,21 @@ fn attempts(out: &mut Outline, found: &ClosingPreview, reader: Reader) {
         (&found.late, late, by_exception, none_late),
     ] {
         match who.count {
-            0 => out.say(Good, otherwise),
-            count => out.say(Look, words![strong(counted(count, what)), then, Span::Break, who]),
+            0 => out.good(otherwise),
+            count => out.look(words![strong(count.counted(what)), then, Span::Break, who]),
         }
     }
 }
 
 pub(super) fn exception(out: &mut Outline, exception: &ExceptionPreview, reader: Reader) {
-    out.say(Plain, Span::Hint(format!("This admits {}.", exception.what)));
-    let count = counted(exception.changed, "# answer {sheet changes|sheets change}.");
-    out.say(
-        Plain,
-        words![strong(count), "The exception stays on record, with its reason."],
-    );
+    out.say(Span::Hint(format!("This admits {}.", exception.what)));
+    let count = exception
+        .changed
+        .counted("# answer {sheet changes|sheets change}.");
+    out.say(words![
+        strong(count),
+        "The exception stays on record, with its reason."
+    ]);
     signs_differently(out, &exception.signs_differently);
     if exception.differences.count > 0 && reader != Reader::Examiner {
         differences(out, &exception.differences, reader);
@@ -222,10 +202,12 @@ fn differences(out: &mut Outline, found: &Differences, reader: Reader) {
         return;
     }
     if found.count == 0 {
-        return out.say(Good, "No change is recorded since the exam began.");
+        return out.good("No change is recorded since the exam began.");
     }
     let (exam, header) = (&found.exam, "About|Change|Made by");
-    let count = counted(found.count, "# {change was|changes were} made during the exam.");
+    let count = found
+        .count
+        .counted("# {change was|changes were} made during the exam.");
     let signs = for_board(
         reader,
         "Both officers sign this list.",
@@ -234,21 +216,16 @@ fn differences(out: &mut Outline, found: &Differences, reader: Reader) {
     let file = Span::File("Download it for Excel", format!("/exams/{exam}/files/changes"));
     let hint = format!("For all values: parikshactl exam export {exam} --list changes --out changes.xlsx");
     out.part("differences", |out| {
-        out.say(Plain, words![strong(count), signs, file, Span::Hint(hint)]);
+        out.say(words![strong(count), signs, file, Span::Hint(hint)]);
         for (attention, rows) in found.unusual_sections() {
-            out.say(Look, strong(counted(rows.len(), title(attention))));
+            out.look(strong(rows.len().counted(title(attention))));
             out.table(header, rows.iter().map(difference));
         }
         for (attention, groups) in found.grouped_sections() {
-            out.subheading(counted(
-                groups.iter().map(|one| one.count).sum::<u64>(),
-                title(attention),
-            ));
+            out.subheading(title(attention));
             for group in groups {
-                let (count, by) = (
-                    counted(group.count, "# {change|changes}"),
-                    first_few(&group.by, 10),
-                );
+                let count = group.count.counted("# {change|changes}");
+                let by = first_few(&group.by, 10);
                 let title = words![capitalised(&group.title), quiet(format!("({count}, by {by})"))];
                 out.fold(Plain, title, false, |out| {
                     out.table(header, group.first.iter().map(difference));
@@ -276,16 +253,9 @@ fn difference(row: &DifferenceRow) -> Vec<Line> {
         None => capitalised(&row.subject).into(),
     };
     let touched = (!row.touched.is_empty()).then(|| quiet(first_few(&row.touched, 10)));
-    let changes = row
-        .changes
-        .iter()
-        .map(|one| people::change(&field_label(&one.field), &one.old, &one.new));
+    let changes = people::changes(row.changes.iter().map(|one| [&one.field, &one.old, &one.new]));
     let by = words![&row.by, Span::Break, Span::Time(row.at, None)];
-    cells![
-        Line::stacked(cells![subject, touched]),
-        Line::stacked(changes),
-        by
-    ]
+    cells![Line::stacked(cells![subject, touched]), changes, by]
 }
 
 #[cfg(test)]

@@ -99,7 +99,10 @@ macro_rules! from_span {
         $(impl From<$type> for Line {
             fn from(value: $type) -> Self {
                 let span: fn($type) -> Span = $span;
-                Self(vec![span(value)])
+                match span(value) {
+                    Span::Text(text) | Span::Name(text) if text.is_empty() => Self::default(),
+                    span => Self(vec![span]),
+                }
             }
         })*
     };
@@ -126,7 +129,7 @@ impl<T: Into<Line>> From<Option<T>> for Line {
 impl From<&NamedCandidates> for Line {
     fn from(group: &NamedCandidates) -> Self {
         let more = group.count.saturating_sub(group.first.len());
-        let more = (more > 0).then(|| quiet(counted(more, "and # more")));
+        let more = (more > 0).then(|| quiet(more.counted("and # more")));
         Self::joined([Self::joined(group.first.iter().copied()), more.into()])
     }
 }
@@ -156,23 +159,23 @@ pub trait Grouped: ToString {
         }
         digits
     }
+
+    /// Replaces `#` in `pattern` by the number, and each `{one|many}` by the form that agrees with it.
+    fn counted(&self, pattern: &'static str) -> String {
+        let count = self.grouped();
+        let choose = |piece: &'static str| {
+            piece
+                .split_once('|')
+                .map_or(piece, |(one, many)| form(&count, one, many))
+        };
+        let text: String = pattern.split(['{', '}']).map(choose).collect();
+        text.replace('#', &count)
+    }
 }
 
 impl Grouped for u32 {}
 impl Grouped for u64 {}
 impl Grouped for usize {}
-
-/// Replaces `#` in `pattern` by `count`, and each `{one|many}` by the form that agrees with it.
-pub fn counted(count: impl Grouped + Copy, pattern: &'static str) -> String {
-    let count = count.grouped();
-    let pieces = pattern
-        .split(['{', '}'])
-        .map(|piece| match piece.split_once('|') {
-            Some((one, many)) => form(&count, one, many),
-            None => piece,
-        });
-    pieces.collect::<String>().replace('#', &count)
-}
 
 /// Formats a duration, rounded up to whole minutes. From 48 hours on it shows whole days.
 pub fn length(ms: i64) -> String {
@@ -204,7 +207,7 @@ mod tests {
     #[test]
     fn each_form_agrees_with_the_count() {
         assert_eq!(
-            [1u32, 124_720].map(|count| counted(count, "# {person|people} began and {has|have} left.")),
+            [1u32, 124_720].map(|count| count.counted("# {person|people} began and {has|have} left.")),
             [
                 "1 person began and has left.",
                 "1,24,720 people began and have left."

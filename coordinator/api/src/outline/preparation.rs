@@ -1,21 +1,7 @@
 //! Words the previews of an exam's preparation: a bank's new file, a draw of papers and a draw of seats.
 
-use super::{
-    blocks::{
-        Outline,
-        Tone::{Look, Plain, Warning},
-    },
-    line::{Line, Span, capitalised, counted, message, quiet, strong, tag},
-    people::change,
-};
-use crate::{
-    cells,
-    prepare::{allotment::Allotment, banks::DrawPreview, test_banks::BankSaved},
-    words,
-};
-
-/// The most questions that are listed for one kind of change.
-const LISTED_MAX: usize = 1_000;
+use super::{people, prelude::*};
+use crate::prepare::{allotment::Allotment, banks::DrawPreview, test_banks::BankSaved};
 
 /// Words what a file changes in its bank. It is empty for a new bank.
 pub fn bank_changes(found: &BankSaved) -> Outline {
@@ -24,45 +10,28 @@ pub fn bank_changes(found: &BankSaved) -> Outline {
     out.subheading(format!("Compared with the bank “{}”", found.title));
     if let Some((before, after)) = &changes.languages {
         let mend = "If that is wrong, choose its language and check it again.";
-        out.say(
-            Warning,
-            format!("The bank is in {before}, but this file is read as {after}. {mend}"),
-        );
+        out.warn(format!(
+            "The bank is in {before}, but this file is read as {after}. {mend}"
+        ));
     }
     let kinds = [
-        (Plain, "# changed", &changes.changed, 100),
-        (Plain, "# new", &changes.new, 10),
-        (Warning, "# gone", &changes.gone, 10),
+        (Note, "# changed", &changes.changed),
+        (Plain, "# new", &changes.new),
+        (Warning, "# gone", &changes.gone),
     ];
-    for (tone, title, all, unfolded_max) in kinds {
-        let lines = all.iter().take(LISTED_MAX).map(|one| {
-            let mended = one
-                .mended
-                .iter()
-                .map(|own| change(&capitalised(&own.what), &own.before, &own.after));
-            Line::stacked([
-                words![quiet(format!("Question {}:", one.number)), &one.text],
-                Line::stacked(mended),
-            ])
+    for (tone, title, all) in kinds {
+        let lines = all.iter().map(|one| {
+            let mended = people::changes(one.mended.iter().map(|own| [&own.what, &own.before, &own.after]));
+            let question = words![quiet(format!("Question {}:", one.number)), &one.text];
+            Line::stacked([question, mended])
         });
-        out.fold(
-            tone,
-            counted(all.len(), title),
-            all.len() <= unfolded_max,
-            |out| {
-                out.list(Plain, Line::default(), lines);
-                out.first_of(LISTED_MAX, all.len() as u64);
-            },
-        );
+        out.fold_list(tone, title, all.len(), lines);
     }
     if changes.is_same {
-        out.say(Plain, "The bank has this file already.");
-    } else if kinds.iter().all(|(_, _, all, _)| all.is_empty()) {
+        out.say("The bank has this file already.");
+    } else if kinds.iter().all(|(_, _, all)| all.is_empty()) {
         let other = "Something else differs, such as their order or formatting.";
-        out.say(
-            Plain,
-            words!["Its questions have the same words, keys and tags.", other],
-        );
+        out.say(words!["Its questions have the same words, keys and tags.", other]);
     }
     out
 }
@@ -71,21 +40,18 @@ pub fn bank_changes(found: &BankSaved) -> Outline {
 pub fn supply(preview: &DrawPreview) -> Outline {
     let rows = preview.rows.iter().enumerate().map(|(place, one)| {
         let section = (!one.row.section.is_empty()).then(|| tag(&one.row.section));
-        let name = words![
-            format!("{}.", place + 1),
-            Span::Name(one.row.to_string()),
-            section
-        ];
+        let name = words![format!("{}.", place + 1), &one.row.to_string(), section];
+        let (each, lacking) = (usize::from(one.row.questions), one.lacking);
         cells![
             name,
-            usize::from(one.row.questions),
+            each,
             one.needed,
             one.available,
-            (one.lacking > 0).then_some(one.lacking)
+            (lacking > 0).then_some(lacking)
         ]
     });
     Outline::new(|out| {
-        out.say(Plain, message(preview.to_string()));
+        out.say(message(preview.to_string()));
         out.table("Questions|For each paper|Needed|Available|Lacking", rows);
     })
 }
@@ -93,34 +59,18 @@ pub fn supply(preview: &DrawPreview) -> Outline {
 /// Words who gets a seat in a draw, and why the others get none.
 pub fn seats(allotment: &Allotment) -> Outline {
     let mut out = Outline::default();
+    let unseated = allotment.unseated.iter().map(|group| group.candidates.count);
     out.counts([
         ("get a seat", allotment.seated),
         ("of them not in their first district", allotment.elsewhere),
         ("keep theirs", allotment.kept),
-        (
-            "get none",
-            allotment
-                .unseated
-                .iter()
-                .map(|group| group.candidates.count as u64)
-                .sum(),
-        ),
+        ("get none", unseated.sum::<usize>() as u64),
     ]);
     for group in &allotment.unseated {
         let district = (!group.district.is_empty()).then(|| strong(format!("{},", group.district)));
-        let count = counted(group.candidates.count, "# {candidate|candidates}:");
-        let lead = Span::Hint("No seat for".into());
-        out.say(
-            Look,
-            words![
-                lead,
-                district,
-                strong(count),
-                message(&group.why),
-                Span::Break,
-                &group.candidates
-            ],
-        );
+        let count = group.candidates.count.counted("# {candidate|candidates}:");
+        let who = words![Span::Hint("No seat for".into()), district, strong(count)];
+        out.look(words![who, message(&group.why), Span::Break, &group.candidates]);
     }
     let outdated =
         "# admit {card was|cards were} made without {its seat|these seats}. Print {it|them} again.";

@@ -3,24 +3,13 @@
 mod normalisation;
 
 pub use self::normalisation::{moved_marks, placement, scale, shifts};
-use super::{
-    blocks::{
-        Outline,
-        Tone::{Look, Note, Plain, Problem, Quiet, Warning},
+use super::prelude::*;
+use crate::publish::{
+    publications::PublicationPreview,
+    results::{
+        AdjustmentPreview, Counts, NamedInOrder, OrderPreview, OutOf, ResultDifference, RulesPreview, Status,
+        StatusChange, Summary,
     },
-    labels::Label,
-    line::{Line, Span, capitalised, counted, in_groups, message, quiet, strong, tag},
-};
-use crate::{
-    cells,
-    publish::{
-        publications::PublicationPreview,
-        results::{
-            AdjustmentPreview, Counts, NamedInOrder, OrderPreview, OutOf, ResultDifference, RulesPreview,
-            Status, StatusChange, Summary,
-        },
-    },
-    words,
 };
 
 pub(super) const LOST_CERTIFICATES: &str =
@@ -40,64 +29,44 @@ pub(super) fn rules(out: &mut Outline, rules: &RulesPreview, exam: &str) {
         out.add(marks(&rules.summary, exam));
     } else {
         out.add(rules.scale.as_ref().map_or_default(scale));
-        out.say(
-            Quiet,
-            "How many reach the pass mark shows once the exam is closed.",
-        );
+        out.aside("How many reach the pass mark shows once the exam is closed.");
     }
     out.add(findings(&rules.summary, exam, "rules"));
 }
 
 pub(super) fn publication(out: &mut Outline, new: &PublicationPreview, exam: &str) {
     out.heading(format!("Publication {}: {}", new.number, new.stage.label()));
-    out.say(Plain, (!new.note.is_empty()).then(|| format!("“{}”", new.note)));
+    out.say((!new.note.is_empty()).then(|| format!("“{}”", new.note)));
     if new.stage.has_results() {
         if let Some(number) = new.compared_with {
             out.subheading(format!("Compared with publication {number}"));
             compared(out, &new.summary, &new.difference);
         } else {
-            out.say(Quiet, "No result was published before.");
+            out.aside("No result was published before.");
             counts(out, &new.summary);
         }
         out.add(marks(&new.summary, exam));
     } else {
-        out.say(
-            Plain,
-            "The key and the answer sheets, for objections. No results.",
-        );
+        out.say("The key and the answer sheets, for objections. No results.");
     }
-    out.list(
-        Plain,
-        strong("Changes and exceptions that it lists"),
-        new.changes.iter().map(message),
-    );
-    out.say(
-        Plain,
-        new.root
-            .as_ref()
-            .map(|root| words![quiet("Root"), Span::Code(in_groups(root))]),
-    );
+    let changes = new.changes.iter().map(message);
+    out.list(Plain, strong("Changes and exceptions that it lists"), changes);
+    let root = new.root.as_deref().map(in_groups);
+    out.say(root.map(|root| words![quiet("Root"), Span::Code(root)]));
     out.add(findings(&new.summary, exam, "publications"));
-    out.say(Plain, "A publication cannot be taken back.");
+    out.say("A publication cannot be taken back.");
 }
 
 pub(super) fn order(out: &mut Outline, order: &OrderPreview) {
-    out.heading(format!(
-        "{}: {}",
-        order.kind.label(),
-        counted(order.named, CANDIDATES)
-    ));
-    let lifts = counted(
-        order.lifted.len(),
-        "It lifts the disqualification of # {candidate|candidates}:",
-    );
-    let lifted = order.lifted.iter().map(|one| {
-        let who = Span::Link(
-            format!("{} ({})", one.name, one.candidate),
-            format!("/candidates/{}", one.candidate),
-        );
-        words![who, format!(": “{}”", one.reason)]
-    });
+    out.heading(words![order.kind.label(), ":", order.named.counted(CANDIDATES)]);
+    let lifts = order
+        .lifted
+        .len()
+        .counted("It lifts the disqualification of # {candidate|candidates}:");
+    let lifted = order
+        .lifted
+        .iter()
+        .map(|one| words![&one.name, one.candidate, format!(": “{}”", one.reason)]);
     out.list(Look, strong(lifts), lifted);
     let cases = order.cases.iter().map(|one| {
         let effect = match (one.is_decided, one.was_open) {
@@ -106,24 +75,14 @@ pub(super) fn order(out: &mut Outline, order: &OrderPreview) {
             (false, false) => "The case opens again, and needs its own decision.",
         };
         let case = Span::Link(one.kind.label().into(), format!("/cases/{}", one.id));
-        let who = words![
-            counted(one.candidates.len(), CANDIDATES),
-            ":",
-            Line::candidates(&one.candidates, usize::MAX)
-        ];
-        words![
-            Span::Hint(format!("Case {}:", one.id)),
-            case,
-            ",",
-            who,
-            ".",
-            effect
-        ]
+        let who = Line::candidates(&one.candidates, usize::MAX);
+        let id = Span::Hint(format!("(case {})", one.id));
+        words![case, id, ":", who, ".", effect]
     });
     out.list(Look, strong("These candidates have cases:"), cases);
     out.say_count(Look, order.unchanged, "It changes nothing for # of them.");
     if order.is_open {
-        out.say(Note, NO_MARKS_YET);
+        out.note(NO_MARKS_YET);
         named(out, &order.people, order.named);
     } else {
         difference(out, &order.difference);
@@ -131,36 +90,29 @@ pub(super) fn order(out: &mut Outline, order: &OrderPreview) {
 }
 
 pub(super) fn adjustment(out: &mut Outline, order: &AdjustmentPreview) {
-    out.heading(format!(
-        "{}: {}",
+    out.heading(words![
         capitalised(&order.what),
-        counted(order.named, CANDIDATES)
-    ));
+        ":",
+        order.named.counted(CANDIDATES)
+    ]);
     out.messages(Look, &order.warnings);
     match &order.difference {
         Some(found) => difference(out, found),
-        None => out.say(Note, NO_MARKS_YET),
+        None => out.note(NO_MARKS_YET),
     }
     named(out, &order.people, order.named);
 }
 
 fn named(out: &mut Outline, people: &[NamedInOrder], count: u32) {
     let rows = people.iter().map(|one| {
-        cells![
-            &one.name,
-            one.candidate.to_string(),
-            one.award.map(|marks| Span::Number(marks.to_string()))
-        ]
+        let award = one.award.map(|marks| Span::Number(marks.to_string()));
+        cells![&one.name, one.candidate.to_string(), award]
     });
-    out.fold(
-        Plain,
-        "Whom the order names",
-        people.len() <= UNFOLDED_MAX,
-        |out| {
-            out.table("Name|Number|Award", rows);
-            out.first_of(people.len(), count.into());
-        },
-    );
+    let is_open = people.len() <= UNFOLDED_MAX;
+    out.fold(Plain, "Whom the order names", is_open, |out| {
+        out.table("Name|Number|Award", rows);
+        out.first_of(people.len(), count.into());
+    });
 }
 
 /// Adds how many have each status.
@@ -192,11 +144,8 @@ pub(super) fn difference(out: &mut Outline, found: &ResultDifference) {
         ("Other marks", Some(found.other_marks)),
         ("Not named, yet changed", found.bystanders),
     ];
-    out.counts(
-        counts
-            .into_iter()
-            .filter_map(|(label, count)| Some((label, count?.into()))),
-    );
+    let known = |(label, count): (_, Option<u32>)| Some((label, u64::from(count?)));
+    out.counts(counts.into_iter().filter_map(known));
     let bystanders = "It changes the marks or the status of # whom it does not name.";
     out.say_count(Warning, found.bystanders.unwrap_or_default(), bystanders);
     out.say_count(Warning, found.lost_certificates, LOST_CERTIFICATES);
@@ -216,7 +165,7 @@ pub(super) fn difference(out: &mut Outline, found: &ResultDifference) {
     out.table(header, unnamed.into_iter().map(row));
     let is_open = others.len() <= UNFOLDED_MAX;
     out.fold(Plain, "Who they are (at most 1,000)", is_open, |out| {
-        out.table(header, others.into_iter().map(row))
+        out.table(header, others.into_iter().map(row));
     });
 }
 
@@ -228,43 +177,29 @@ pub fn marks(summary: &Summary, exam: &str) -> Outline {
 
 pub fn pass_marks(summary: &Summary) -> Outline {
     let rows = summary.pass_marks.iter().map(|one| {
-        let (pass, needs) = (one.pass.to_string(), format!("{} of {}", one.needed, one.max));
+        let pass = Span::Number(one.pass.to_string());
+        let needs = Span::Number(format!("{} of {}", one.needed, one.max));
         let share = 100.0 * f64::from(one.reached) / f64::from(one.candidates.max(1));
         let reached = words![one.reached, quiet(format!("{share:.1}%"))];
-        cells![
-            capitalised(&one.group),
-            Span::Number(pass),
-            Span::Number(needs),
-            one.candidates,
-            reached
-        ]
+        cells![capitalised(&one.group), pass, needs, one.candidates, reached]
     });
-    Outline::new(|out| {
-        out.table(
-            "Who|Pass mark|Needs|Candidates|Reach it, including the withheld",
-            rows,
-        )
-    })
+    let header = "Who|Pass mark|Needs|Candidates|Reach it, including the withheld";
+    Outline::new(|out| out.table(header, rows))
 }
 
 /// Words what may be a slip in a result, and what blocks its publication. No link leads to `own_page` of the exam.
 pub fn findings(summary: &Summary, exam: &str, own_page: &str) -> Outline {
     let line = |finding: &String| {
         let page = remedy(finding).filter(|(page, _)| *page != own_page);
-        words![
-            message(finding),
-            page.map(|(page, label)| Span::Page(label, format!("/exams/{exam}/{page}")))
-        ]
+        let page = page.map(|(page, label)| Span::Page(label, format!("/exams/{exam}/{page}")));
+        words![message(finding), page]
     };
     Outline::new(|out| {
         for warning in &summary.warnings {
-            out.say(Look, line(warning));
+            out.look(line(warning));
         }
-        out.list(
-            Problem,
-            strong("This cannot be published yet."),
-            summary.blockers.iter().map(line),
-        );
+        let blockers = summary.blockers.iter().map(line);
+        out.list(Problem, strong("This cannot be published yet."), blockers);
     })
 }
 

@@ -2,23 +2,14 @@
 
 use protocol::wording::first_few;
 
-use super::{
-    blocks::{
-        Outline,
-        Tone::{Look, Note, Plain, Quiet, Warning},
-    },
-    line::{Grouped, Line, Span, counted, length, quiet, strong, tag},
-    results,
-};
+use super::{prelude::*, results};
 use crate::{
-    cells,
     exam_day::amendments::{AmendmentPreview, DistrictState},
     machines::zone::ZonePreview,
     prepare::{
         shifts::{AffectedSitting, PaperUse, ReleasesPreview},
         sittings::DistrictTerms,
     },
-    words,
 };
 
 /// The most candidates of a resit that are named.
@@ -27,64 +18,43 @@ const NAMED_MAX: usize = 200;
 const ADDRESSED_MAX: usize = 500;
 
 pub(super) fn change(out: &mut Outline, change: &AmendmentPreview, now: i64) {
-    out.say(Plain, Span::Hint(format!("After {}:", change.what)));
+    out.say(Span::Hint(format!("After {}:", change.what)));
     if change.changes_nothing() {
         let why = "They have that already. Minutes count in all: to add some, write the sum. A notice is sent once.";
-        return out.say(Note, words![strong("Nothing would change"), Span::Break, why]);
+        return out.note(words![strong("Nothing would change"), Span::Break, why]);
     }
-    out.part("places", |out| {
-        places(
-            out,
-            "Where|Not begun|Sitting|Handed in|After the change",
-            change.places(),
-            now,
-        )
-    });
+    let header = "Where|Not begun|Sitting|Handed in|After the change";
+    out.part("places", |out| out.add(places(header, change.places(), now)));
     let venues = "{The|#} exam {centre is shown|centres, each} with its district's changes.";
-    let venues = (!change.venues.is_empty()).then(|| counted(change.venues.len(), venues));
-    out.say(
-        Quiet,
-        words![venues, "The counts are what the main server last heard."],
-    );
+    let venues = (!change.venues.is_empty()).then(|| change.venues.len().counted(venues));
+    out.aside(words![venues, "The counts are what the main server last heard."]);
     let named = (!change.named.is_empty()).then(|| first_few(&change.named, NAMED_MAX));
-    out.say(Plain, named.map(|named| format!("Candidates: {named}")));
+    out.say(named.map(|named| format!("Candidates: {named}")));
     for (paper, release) in &change.releases {
         let then = release.map_or_else(
             || words!["then stays sealed."],
             |at| words!["is then released at", Span::Time(at, Some(now)), "."],
         );
-        out.say(Plain, words!["Paper", paper, then]);
+        out.say(words!["Paper", paper, then]);
     }
     out.messages(Look, change.warnings.iter().map(|one| &one.text));
     if let Some(exam) = &change.annul_in {
         let sitting = change.sitting;
-        let numbers = match change.named.len() {
-            0..=ADDRESSED_MAX => format!(
-                "&numbers={}",
-                first_few(&change.named, ADDRESSED_MAX).replace(", ", "+")
-            ),
-            _ => String::new(),
-        };
-        let address = format!("/exams/{exam}/orders/annul?sitting={sitting}{numbers}");
+        let numbers = change
+            .named
+            .iter()
+            .filter(|_| change.named.len() <= ADDRESSED_MAX);
+        let numbers = first_few(numbers, ADDRESSED_MAX).replace(", ", "+");
+        let address = format!("/exams/{exam}/orders/annul?sitting={sitting}&numbers={numbers}");
         let command = format!("parikshactl exam annul {exam} --sitting {sitting} --reason TEXT");
         let hint = format!("To annul the first attempts: {command}, with --venue NAME or --file NUMBERS.csv");
-        out.say(
-            Plain,
-            words![
-                Span::NewTab("Annul the first attempts, in a new tab…", address),
-                Span::Hint(hint)
-            ],
-        );
+        let page = Span::NewTab("Annul the first attempts, in a new tab…", address);
+        out.say(words![page, Span::Hint(hint)]);
     }
 }
 
-/// Adds a table of each place, its three counts of candidates, and its terms.
-pub fn places<'a>(
-    out: &mut Outline,
-    header: &'static str,
-    all: impl Iterator<Item = &'a DistrictState>,
-    now: i64,
-) {
+/// Returns a table of each place, its three counts of candidates, and its terms.
+pub fn places<'a>(header: &'static str, all: impl Iterator<Item = &'a DistrictState>, now: i64) -> Outline {
     let row = |one: &DistrictState| {
         let time = |at| Span::Time(at, Some(one.terms.opens));
         let first = one.first_deadline.filter(|at| Some(*at) != one.last_deadline);
@@ -92,21 +62,13 @@ pub fn places<'a>(
         let last = one
             .last_deadline
             .map(|at| words!["The last of those who sit now ends at", time(at), "."]);
-        let paper = one
-            .terms
-            .reserve
-            .is_none()
-            .then(|| Span::Hint(format!("[Paper {}]", one.terms.paper)));
+        let paper = Span::Hint(format!("[Paper {}]", one.terms.paper));
+        let paper = one.terms.reserve.is_none().then_some(paper);
         let terms = Line::stacked([words![terms(&one.terms, now), paper], words![last, first]]);
-        cells![
-            one.terms.place(),
-            one.counts.not_begun,
-            one.counts.open,
-            one.counts.handed_in,
-            terms
-        ]
+        let (place, counts) = (one.terms.place(), one.counts);
+        cells![place, counts.not_begun, counts.open, counts.handed_in, terms]
     };
-    out.table(header, all.map(row));
+    Outline::new(|out| out.table(header, all.map(row)))
 }
 
 /// Words when a sitting is held in one place, and what was changed there.
@@ -124,7 +86,7 @@ pub fn terms(terms: &DistrictTerms, now: i64) -> Line {
         (terms.moved_ms != 0).then(|| tag("moved")),
         terms.reserve.map(|_| tag(format!("Paper {}", terms.paper))),
         terms.reserve.map(|id| Span::Hint(format!("as sitting {id}"))),
-        (terms.notices > 0).then(|| tag(counted(terms.notices, "# {notice|notices}")))
+        (terms.notices > 0).then(|| tag(terms.notices.counted("# {notice|notices}")))
     ]
 }
 
@@ -144,8 +106,8 @@ pub(super) fn releases(out: &mut Outline, plan: &ReleasesPreview) {
             let lead = one
                 .lead_ms()
                 .map(|ms| strong(format!("That is {} before its last sitting opens.", length(ms))));
-            out.say(Plain, words![paper, when, Span::Time(one.at, None), ".", lead]);
-            out.list(Plain, Line::default(), one.sittings.iter().map(affected));
+            out.say(words![paper, when, Span::Time(one.at, None), ".", lead]);
+            out.items(one.sittings.iter().map(affected));
         }
         for scale in &plan.scales {
             out.add(results::scale(scale));
@@ -161,20 +123,14 @@ fn affected(one: &AffectedSitting) -> Line {
         PaperUse::Cancelled => Some("cancelled"),
     };
     let tags = words![one.is_resit.then(|| tag("resit")), status.map(tag)];
-    let times = words![
-        Span::Time(one.opens, None),
-        "–",
-        Span::Time(one.closes, Some(one.opens))
-    ];
+    let closes = Span::Time(one.closes, Some(one.opens));
+    let times = words![Span::Time(one.opens, None), "–", closes];
     let exam = one
         .exam
         .as_ref()
         .map_or("In no exam".into(), |name| format!("Exam {name}"));
-    let about = format!(
-        "{exam} · {} · {} registered",
-        one.places.join(", "),
-        one.registered.grouped()
-    );
+    let registered = one.registered.counted("# registered");
+    let about = [exam, one.places.join(", "), registered].join(" · ");
     let number = Span::Hint(format!("Sitting {},", one.sitting));
     words![number, &one.title, ":", times, tags, Span::Break, quiet(about)]
 }
@@ -183,15 +139,13 @@ pub(super) fn zone(out: &mut Outline, change: &ZonePreview) {
     let changes = format!("The time zone changes from {} to {}.", change.from, change.to);
     let stays =
         "No sitting moves: its time is only written differently. Issued certificates keep their dates.";
-    out.say(Plain, words![strong(changes), stays]);
+    out.say(words![strong(changes), stays]);
     let rows = change.sittings.iter().map(|one| {
         let codes = one.has_new_hall_codes.then(|| tag("new hall codes"));
         cells![&one.title, &one.before, words![strong(&one.after), codes]]
     });
-    out.table(
-        "Coming sitting|Opens, as shown until now|As shown afterwards",
-        rows,
-    );
+    let header = "Coming sitting|Opens, as shown until now|As shown afterwards";
+    out.table(header, rows);
     out.say_count(Quiet, change.more_sittings, "And # more.");
     out.list(Warning, strong("Print again"), &change.reprint);
 }

@@ -4,28 +4,17 @@ use protocol::ids::CandidateId;
 use results::rules::Treatment;
 
 use crate::{
-    cells,
-    outline::{
-        blocks::{
-            Outline,
-            Tone::{Note, Plain, Warning},
-        },
-        line::{Grouped, Line, Span, capitalised, counted, message, quiet, strong, tag},
-    },
+    outline::prelude::*,
     publish::{
         results::{EquatedMarks, EquatingEffect, Summary},
         scale::{ScalePaper, ScaleStatus, ScaleView},
     },
-    words,
 };
-
-/// The most candidates who are named as passing, or as failing, only by the normalisation of one paper.
-const NAMED_MAX: usize = 1_000;
 
 pub fn scale(view: &ScaleView) -> Outline {
     let mut out = Outline::default();
     out.heading(words!["The scale", Span::Hint(format!("of exam {}", view.exam))]);
-    out.say(Plain, message(&view.summary));
+    out.say(message(&view.summary));
     out.messages(Warning, &view.warnings);
     let papers = view.papers.iter().map(|one| {
         let name = words![
@@ -37,18 +26,15 @@ pub fn scale(view: &ScaleView) -> Outline {
     });
     let is_open = view.papers.len() <= 8 || !view.warnings.is_empty();
     out.fold(Plain, "How each paper got its candidates", is_open, |out| {
-        out.list(Plain, Line::default(), papers)
+        out.items(papers);
     });
     if view.scale.is_empty() && !view.warnings.is_empty() {
         let held = view.papers.iter().filter(|one| one.is_shift && !one.is_cancelled);
-        out.say(Plain, declaration(held.clone().map(|one| &one.paper)));
+        out.say(declaration(held.clone().map(|one| &one.paper)));
         if view.status == ScaleStatus::Undecided {
             let each: Vec<_> = held.map(|one| format!("{} = \"as-scored\"", one.paper)).collect();
             let lead = "To let the marks count as they are, which suits small groups";
-            out.say(
-                Plain,
-                Span::Hint(format!("{lead}: papers = {{ {} }}", each.join(", "))),
-            );
+            out.say(Span::Hint(format!("{lead}: papers = {{ {} }}", each.join(", "))));
         }
     }
     out
@@ -59,14 +45,11 @@ pub fn placement(view: &ScaleView, one: &ScalePaper) -> Line {
     if one.is_cancelled {
         return "Cancelled".into();
     }
-    let count = counted(
-        one.candidates,
-        if view.counts_attempts {
-            "# began"
-        } else {
-            "# registered"
-        },
-    );
+    let count = one.candidates.counted(if view.counts_attempts {
+        "# began"
+    } else {
+        "# registered"
+    });
     let placed = one.placed.map(|by| {
         let [lot, other, hand] = [by.by_lot, by.by_other_draws, by.by_hand].map(|count| count.grouped());
         format!(". By lot: {lot}. By other draws: {other}. By hand: {hand}.")
@@ -113,16 +96,15 @@ pub fn shifts(summary: &Summary) -> Outline {
             "Sitting|Allotted|Sat|Mean|Normalised mean|Pass rate|Normalised rate",
             rows,
         );
-        out.list(Plain, Line::default(), papers);
+        out.items(papers);
     });
     if let Some(one) = summary.papers.iter().find(|one| one.treatment.is_none()) {
         let papers = summary.papers.iter().map(|one| &one.paper);
-        out.say(Plain, summary.scale.is_empty().then(|| declaration(papers)));
+        out.say(summary.scale.is_empty().then(|| declaration(papers)));
         let rule = format!("{} = \"equate\", or \"as-scored\"", one.paper);
-        out.say(
-            Plain,
-            Span::Hint(format!("To decide, write under [papers] in the rules: {rule}")),
-        );
+        out.say(Span::Hint(format!(
+            "To decide, write under [papers] in the rules: {rule}"
+        )));
     }
     if let Some(question) = summary
         .differing_keys
@@ -131,12 +113,9 @@ pub fn shifts(summary: &Summary) -> Outline {
         .filter(|_| !summary.blockers.is_empty())
     {
         let rule = format!("keep_keys = [\"{question}\"]");
-        out.say(
-            Plain,
-            Span::Hint(format!(
-                "To let a differing key stand, write in the rules: {rule}"
-            )),
-        );
+        out.say(Span::Hint(format!(
+            "To let a differing key stand, write in the rules: {rule}"
+        )));
     }
     out
 }
@@ -145,12 +124,13 @@ pub fn shifts(summary: &Summary) -> Outline {
 pub fn moved_marks(summary: &Summary, exam: &str) -> Outline {
     let mut out = Outline::default();
     if summary.awarded > 0 {
-        let have = counted(
-            summary.awarded,
-            "# {candidate has|candidates have} marks that were awarded by an order.",
-        );
-        let qualify = counted(summary.qualified_by_award, "# {qualifies|qualify} only by them.");
-        out.say(Note, words![have, strong(qualify)]);
+        let have = summary
+            .awarded
+            .counted("# {candidate has|candidates have} marks that were awarded by an order.");
+        let qualify = summary
+            .qualified_by_award
+            .counted("# {qualifies|qualify} only by them.");
+        out.note(words![have, strong(qualify)]);
     }
     out.messages(Plain, summary.scale_in_words());
     let by_hand = summary.placed_by_hand.unwrap_or_default();
@@ -164,7 +144,7 @@ pub fn moved_marks(summary: &Summary, exam: &str) -> Outline {
         0 | 1 => effects(&mut out),
         count => out.fold(
             Plain,
-            counted(count, "What normalisation does to each of # papers"),
+            count.counted("What normalisation does to each of # papers"),
             false,
             effects,
         ),
@@ -191,17 +171,9 @@ fn effect(out: &mut Outline, summary: &Summary, effect: &EquatingEffect, exam: &
     let link =
         |number: &CandidateId| Span::Link(number.to_string(), format!("/exams/{exam}/ranking/{number}"));
     for (title, all) in [
-        ("Who passes only by it", &effect.lifted),
-        ("Who fails only by it", &effect.lowered),
+        ("Who passes only by it (#)", &effect.lifted),
+        ("Who fails only by it (#)", &effect.lowered),
     ] {
-        out.fold(Plain, title, all.len() <= 10, |out| {
-            let rows = all[..all.len().min(NAMED_MAX)].chunks(10);
-            out.list(
-                Plain,
-                Line::default(),
-                rows.map(|row| Line::joined(row.iter().map(link))),
-            );
-            out.first_of(NAMED_MAX, all.len() as u64);
-        });
+        out.fold_list(Plain, title, all.len(), all.iter().map(link));
     }
 }

@@ -1,14 +1,8 @@
 //! Words what an import would do, for the console and for `parikshactl`.
 
-use ops_api::{
-    cells,
-    outline::{
-        Grouped, Line, Outline, Span,
-        Tone::{Look, Plain, Warning},
-        counted, field_label,
-        people::{APPLIED_TWICE, MATCHES, change},
-    },
-    words,
+use ops_api::outline::{
+    people::{self, APPLIED_TWICE, MATCHES},
+    prelude::*,
 };
 
 use super::summary::{ExamSummary, Summary};
@@ -29,28 +23,20 @@ impl Summary {
             (Warning, MATCHES, &self.sanctioned),
             (Look, APPLIED_TWICE, &self.applied_twice),
         ] {
-            out.fold(
-                tone,
-                counted(all.len(), title),
-                all.len() <= UNFOLDED_MAX,
-                |out| {
-                    out.list(
-                        Plain,
-                        imported,
-                        all.iter().take(LISTED_MAX).map(|line| format!("{line}.")),
-                    );
-                    out.first_of(LISTED_MAX, all.len() as u64);
-                },
-            );
+            let lines = all.iter().take(LISTED_MAX).map(|line| format!("{line}."));
+            out.fold(tone, all.len().counted(title), all.len() <= UNFOLDED_MAX, |out| {
+                out.list(Plain, imported, lines);
+                out.first_of(LISTED_MAX, all.len() as u64);
+            });
         }
         let left_out = "# {row is|rows are} left out, because {it is|they are} for none of these exams.";
         out.say_count(Warning, self.for_other_exams, left_out);
         if self.replaced_codes.count > 0 {
             let lead = "Registered candidates whose admit card will stop working: #. They get a new access code, in all their exams:";
-            out.say(
-                Warning,
-                words![counted(self.replaced_codes.count, lead), &self.replaced_codes],
-            );
+            out.warn(words![
+                self.replaced_codes.count.counted(lead),
+                &self.replaced_codes
+            ]);
         }
         out
     }
@@ -69,15 +55,8 @@ fn exam(out: &mut Outline, exam: &ExamSummary) {
         fields.map(|(field, count)| format!("{} ({})", field_label(field).to_lowercase(), count.grouped()));
     let title = format!("What changes: {}", fields.collect::<Vec<_>>().join(", "));
     let rows = exam.examples.iter().map(|one| {
-        let changes = one
-            .changes
-            .iter()
-            .map(|own| change(&field_label(&own.field), &own.old, &own.new));
-        cells![
-            one.line.to_string(),
-            one.number.to_string(),
-            Line::stacked(changes)
-        ]
+        let changes = people::changes(one.changes.iter().map(|own| [&own.field, &own.old, &own.new]));
+        cells![one.line.to_string(), one.number.to_string(), changes]
     });
     out.fold(Plain, title, exam.changed <= UNFOLDED_MAX, |out| {
         out.table("Row|Number|Change", rows);
@@ -85,28 +64,18 @@ fn exam(out: &mut Outline, exam: &ExamSummary) {
     });
     let kept = "# {was|were} changed by hand, and the file has the values from before. The {change of details stays|changes of details stay}:";
     let restore = Span::Hint("(`parikshactl candidate restore` undoes a removal)".into());
+    let wrong = "# admit {card becomes|cards become} wrong:";
+    let removed = "# {was|were} removed from this exam, and {stays|stay} removed:";
     for (who, lead, hint) in [
-        (
-            &exam.outdated_cards,
-            "# admit {card becomes|cards become} wrong:",
-            None,
-        ),
-        (
-            &exam.removed,
-            "# {was|were} removed from this exam, and {stays|stay} removed:",
-            Some(restore),
-        ),
+        (&exam.outdated_cards, wrong, None),
+        (&exam.removed, removed, Some(restore)),
         (&exam.kept_corrections, kept, None),
     ] {
-        out.say(
-            Warning,
-            (who.count > 0).then(|| words![counted(who.count, lead), who, hint]),
-        );
+        out.warn((who.count > 0).then(|| words![who.count.counted(lead), who, hint]));
     }
-    let lead = counted(
-        exam.other_names,
-        "# {name is|names are} already registered with another spelling:",
-    );
+    let lead = exam
+        .other_names
+        .counted("# {name is|names are} already registered with another spelling:");
     let spellings = exam.other_name_examples.iter().map(|one| {
         format!(
             "Row {}: “{}” here, “{}” there, for number {}",

@@ -274,10 +274,9 @@ fn flagged(mut error: InputError) -> InputError {
 fn describe(correction: &Correction, done: &Corrected) -> String {
     let mut lines = Vec::new();
     for (exam, changes) in &done.changes {
-        let each = changes
-            .iter()
-            .map(|one| ops_api::outline::people::change(&one.field, &one.old, &one.new));
-        lines.extend(each.map(|line| format!("{exam}: {}", crate::outline::line(&line))));
+        let each = changes.iter().map(|one| [&one.field, &one.old, &one.new]);
+        let text = crate::outline::line(&ops_api::outline::people::changes(each));
+        lines.extend(text.lines().map(|line| format!("{exam}: {line}")));
     }
     lines.extend(
         done.concerned

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use ops_api::{
     SittingRow,
     exam_day::amendments::{SittingDetail, SittingNoticeRow, TelephoneCode},
-    outline::{Outline, sittings::places},
+    outline::sittings::places,
     prepare::sittings::DistrictTerms,
 };
 use protocol::{ids::CandidateId, wording::and_more};
@@ -76,9 +76,7 @@ pub(super) fn detail(detail: &SittingDetail) -> String {
         "Where|Not begun|Sitting|Handed in|When",
         detail.districts.iter().chain(&detail.venues),
     );
-    lines.push(outline::text(&Outline::new(|out| {
-        places(out, header, all, times::now_ms())
-    })));
+    lines.push(outline::text(&places(header, all, times::now_ms())));
     lines.extend(
         detail
             .outstanding

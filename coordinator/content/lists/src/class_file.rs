@@ -5,6 +5,7 @@ use exams::{DISABILITY_PERMILLE, Patch};
 use import::lists::{applications::is_nothing, names::Further};
 use ops_api::{
     InputError,
+    outline::Outline,
     prepare::class_tests::{COLUMNS_MAX, ClassTestPlan, ListedName},
 };
 use protocol::choices::Electives;
@@ -59,6 +60,21 @@ pub struct ClassFile {
 }
 
 impl ClassFile {
+    /// Words the doubtful lines of the list, for the console and for `parikshactl`.
+    pub fn doubts(&self) -> Outline {
+        let mut out = Outline::default();
+        let mut warn = |lead: &str, names: &[String], advice: &str| {
+            out.warn((!names.is_empty()).then(|| format!("{lead}: {}. {advice}", names.join(", "))));
+        };
+        let advice = "If that is a candidate, give them a roll number or delete the blank line above them.";
+        warn("Left out below the list", &self.remarks.footer, advice);
+        let advice = "Each line gets a slip, so delete any that is not a candidate.";
+        warn("Perhaps a heading or a signature", &self.remarks.doubted, advice);
+        let advice = "Each line gets a slip of its own. Add roll numbers to tell them apart in the results.";
+        warn("More than once on the list", &self.remarks.namesakes, advice);
+        out
+    }
+
     /// Parses a text file or a workbook. `offered` are the paper's electives. The centre gives everybody the test's
     /// district, so `options` needs none.
     pub fn read(bytes: &[u8], options: &Options, offered: &Electives) -> Result<Self, Vec<InputError>> {

@@ -11,6 +11,7 @@ use import::{
 };
 use ops_api::{
     Call, InputError,
+    outline::prelude::*,
     prepare::{
         registrations::{CHUNK_MAX, SaveMeanings},
         venues::{ImportVenues, VenuesImported},
@@ -114,6 +115,33 @@ impl VenueFile {
             },
         )
         .await
+    }
+
+    /// Words what an import of this file does, for the console and for `parikshactl`.
+    pub fn outline(&self, effects: &VenuesImported) -> Outline {
+        let halls = || self.venues.iter().flat_map(|venue| &venue.halls);
+        let seats = |hall: &VenueHall| u64::from(hall.seats);
+        let all: u64 = halls().map(seats).sum();
+        let accessible: u64 = halls().filter(|hall| hall.accessible).map(seats).sum();
+        let mut out = Outline::default();
+        out.counts([
+            ("new", u64::from(effects.added)),
+            ("get another address or other halls", effects.changed.into()),
+            ("unchanged", effects.unchanged.into()),
+        ]);
+        let of_them = "and # of them {is in an accessible hall|are in accessible halls}.";
+        let halls = halls().count().counted("Halls: #.");
+        out.say(words![
+            halls,
+            all.counted("Computers: #,"),
+            accessible.counted(of_them)
+        ]);
+        if accessible == 0 {
+            out.warn("No hall of this file is accessible, so nobody with a disability gets a seat in one.");
+        }
+        let outdated = "# admit {card has|cards have} the old address, and {becomes|become} wrong.";
+        out.say_count(Warning, effects.outdated_cards, outdated);
+        out
     }
 
     /// Imports all venues and saves the user's answers at the centre. If there is any error, nothing changes.

@@ -7,8 +7,7 @@ use lists::{
     application_file::{Answer, Known},
     venue_file::VenueFile,
 };
-use ops_api::prepare::venues::{ListVenues, RemoveVenue, VenueRow, VenuesImported};
-use papers::plural::counted;
+use ops_api::prepare::venues::{ListVenues, RemoveVenue, VenueRow};
 
 use super::{
     import_flags::ColumnFlags,
@@ -89,13 +88,7 @@ pub(crate) async fn run(command: VenueCommand, client: &Client, output: &Output)
                     Failure::Input { message, errors }
                 });
             }
-            output.show(&done, |done| imported(done, &read))?;
-            if done.outdated_cards > 0 {
-                output.warn(&format!(
-                    "this changes the address on {}; make those again",
-                    counted(done.outdated_cards, "admit card", "admit cards")
-                ));
-            }
+            crate::outline::show(&done, &read.outline(&done), output)?;
             if dry_run {
                 output.note("this was a dry run: nothing was imported");
             }
@@ -138,22 +131,6 @@ async fn read(
     file.notes.iter().for_each(|note| output.note(note));
     file.warning.iter().for_each(|warning| output.warn(warning));
     Ok(file)
-}
-
-fn imported(done: &VenuesImported, file: &VenueFile) -> String {
-    let halls: usize = file.venues.iter().map(|venue| venue.halls.len()).sum();
-    let seats: u64 = file.venues.iter().map(|venue| u64::from(venue.seats())).sum();
-    let VenuesImported {
-        added,
-        changed,
-        unchanged,
-        ..
-    } = done;
-    format!(
-        "exam centres: {added} new, {changed} changed, {unchanged} unchanged; they have {} and {}",
-        counted(halls, "hall", "halls"),
-        counted(seats, "computer", "computers")
-    )
 }
 
 fn list(rows: &[VenueRow]) -> String {

@@ -37,6 +37,7 @@ struct List<'a> {
 #[derive(Template)]
 #[template(path = "prepare/venues/checked.html")]
 struct Checked {
+    outline: ops_api::outline::Outline,
     effects: VenuesImported,
     all: Capacity,
     notes: Vec<String>,
@@ -124,6 +125,7 @@ pub(crate) async fn import(cx: Context) -> PageResult {
     if !form.has("confirmed") {
         let effects = file.preview::<ServiceError>(&cx).await?;
         return Reply::fragment(&Checked {
+            outline: file.outline(&effects),
             effects,
             all: Capacity::of(&file.venues),
             notes: file.notes,

@@ -34,7 +34,7 @@ use crate::{
 
 pub(super) async fn run(options: CreateOptions, client: &Client, output: &Output) -> Result<(), Failure> {
     let (listed, mut list) = people(&options, &Electives::new())?;
-    warn_of_list(output, &list);
+    crate::outline::note(&list.doubts(), output);
     let mut body = request(&options, listed, &client.zone().await?)?;
     let mut file = question_file(&options.file, &options.flags, options.new_bank)?;
     let mut checked = check(client, &body, file.as_ref(), output).await?;
@@ -127,16 +127,6 @@ fn report(
     match bank {
         Some(found) => test_banks::report(found, output),
         None => output.list("look at these:", warnings),
-    }
-}
-
-fn warn_of_list(output: &Output, ClassFile { remarks, .. }: &ClassFile) {
-    for (what, all) in [
-        ("several people have the same name", &remarks.namesakes),
-        ("left out, because it stands below the list", &remarks.footer),
-        ("taken, though perhaps a heading or a signature", &remarks.doubted),
-    ] {
-        warn_of(output, what, all);
     }
 }
 

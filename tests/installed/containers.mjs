@@ -169,7 +169,8 @@ async function anExamServerJoinsFromASecretFile() {
 }
 
 async function theMainServerIsRestored() {
-  await sh(`cd ${WORK}; truncate -s 4G drive.img; mkfs.ext4 -q drive.img; mkdir drive; mount -o loop drive.img drive; chown 7400 drive`);
+  // As in backup.mjs, bindfs stands in for another machine's share.
+  await sh(`cd ${WORK}; mkdir share drive; chown 7400 share; bindfs share drive`);
   writeFileSync(`${WORK}/override.yaml`, `services:\n  main-1:\n    volumes: ["${WORK}/drive:/backup"]\n`);
   process.env.COMPOSE_FILE += `:${WORK}/override.yaml`;
   await compose("up --detach");

@@ -54,7 +54,7 @@ pub(super) async fn admit(ctl: &Ctl, member: Member<'_>, volume: &Volume) -> Res
 }
 
 async fn until_joined(ctl: &Ctl, member: Member<'_>, volume: &Volume) -> Result<()> {
-    // An invitation from an earlier run is replaced, because it may have expired.
+    // Each run asks for the invitation again, because that of an earlier run may have expired.
     let mut is_invited = false;
     loop {
         let lock = volume.lock().await?;
@@ -130,7 +130,7 @@ impl<'a> Member<'a> {
 
     async fn invite(self, ctl: &Ctl) -> Result<String> {
         let invited = match self {
-            Self::Coordinator { .. } => ctl.ask_now(&["coordinator", "invite"]).await?,
+            Self::Coordinator { host } => ctl.ask_now(&["coordinator", "invite", "--host", host]).await?,
             Self::Node { name, district } => {
                 ctl.ask_now(&["district", "add", district]).await?;
                 ctl.ask_now(&["node", "invite", name, "--district", district])

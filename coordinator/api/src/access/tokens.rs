@@ -59,7 +59,7 @@ pub struct NewOwnToken {
     /// What the audit log calls the program: at most 20 small letters, digits and dashes. It replaces a token of this name
     /// that has ended.
     pub name: String,
-    /// Whether it may call only operations with the method GET, and gets no sign-in link.
+    /// Whether it only reads people, progress, marks and certificates. It then gets no question, key or sign-in link.
     #[serde(default)]
     pub read_only: bool,
     /// After how many days it expires, at most 3,650. Without it, it does not expire.

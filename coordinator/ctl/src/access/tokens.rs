@@ -45,7 +45,7 @@ pub(crate) enum TokenCommand {
         /// For a manager: the programme that it acts for
         #[arg(long)]
         programme: Option<String>,
-        /// It changes nothing, and gets no sign-in link
+        /// It changes nothing, and gets no question, key or sign-in link
         #[arg(long)]
         read_only: bool,
         /// After how many days it expires [default: never]

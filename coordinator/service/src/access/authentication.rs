@@ -256,7 +256,7 @@ fn denied(caller: &Caller, permission: Permission) -> ServiceError {
         ))
         .remedy(Remedy::SignIn),
         Caller::Token(holder) if holder.is_read_only => ServiceError::forbidden(
-            "this token only reads its owner's tests, and gets no link or code; use another token, or sign in",
+            "this token only reads people, progress and marks, and gets no question, link or code; use another token, or sign in",
         ),
         Caller::Token(_) => ServiceError::forbidden(
             "a token does less than its owner: it manages no access, gets no code and marks no essay; sign in for this",

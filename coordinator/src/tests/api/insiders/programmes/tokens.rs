@@ -166,7 +166,17 @@ async fn it_keeps_the_list_and_gets_links(board: &mut Board) {
     );
     assert_eq!(board.cluster.run(&line).await, 0);
     board.add_token(MEERA, OF_FLN, ("copy", true)).await;
-    refused(board.get("copy", link).await, "only reads");
+    for path in [
+        link,
+        "banks",
+        "papers/2v1/content",
+        "programmes/fln/questions?round=1",
+    ] {
+        refused(board.get("copy", path).await, "only reads");
+    }
+    for path in ["changes", "programmes/fln/list", "programmes/fln/rounds/1"] {
+        board.get("copy", path).await.unwrap();
+    }
     refused(
         board.post("app", "me/tokens", json!({ "name": "more" })).await,
         "403",

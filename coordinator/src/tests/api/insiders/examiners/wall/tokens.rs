@@ -1,6 +1,6 @@
 //! What the wall's tests expect of an owner's tokens.
 
-use ops_api::{Method, Spec};
+use ops_api::{Method, Spec, access::token_rights::token_may_call};
 use protocol::audit::AuditOutcome;
 
 use crate::tests::api::insiders::{
@@ -33,8 +33,8 @@ impl Tokens {
         board.add_token(maker, query, (self.reader, true)).await;
     }
 
-    /// Sends a request of the owner's with both tokens. Returns the writer's reply, and the faults: the reader must get what
-    /// the writer gets, or be refused if the operation could change something. Neither gets a candidate's code.
+    /// Sends a request of the owner's with both tokens. Returns the writer's reply, and the faults. The reader is refused,
+    /// or gets a reply that changes nothing and has no question. Neither token gets a candidate's code.
     pub(super) async fn send(self, board: &Board, request: &Request) -> (Reply, Vec<String>) {
         let spec = request.spec;
         let read = request.send(board, self.reader).await;
@@ -42,8 +42,9 @@ impl Tokens {
         let is_refused = |reply: &Reply| reply.as_ref().is_err_and(|why| why.starts_with("403"));
         let is_right = if is_withheld(spec) {
             is_refused(&read) && is_refused(&written)
-        } else if spec.method == Method::Get && spec.name != "GetSignInLink" {
-            read.is_ok() == written.is_ok()
+        } else if token_may_call(spec, true) {
+            let is_harmless = spec.method == Method::Get && spec.name != "GetSignInLink";
+            is_harmless && read.is_ok() == written.is_ok() && !format!("{read:?}").contains("QUIZ")
         } else {
             is_refused(&read)
         };

@@ -37,6 +37,15 @@ pub(crate) fn names_districts() -> bool {
     with_caller(|service, _| service.is_district_implied()) != Some(true)
 }
 
+/// Names a district where a table or a choice cannot do without it.
+pub(crate) fn district(name: &str) -> String {
+    if names_districts() {
+        name.to_owned()
+    } else {
+        t("one_pc.this_pc").into()
+    }
+}
+
 /// Names a paper's version, such as `1v1`, in a heading or on a button.
 pub(crate) fn paper(name: &str) -> String {
     restate(&t("common.paper_paper").with("paper", name).to_string())

@@ -1,5 +1,5 @@
 //! Labels for sittings. A label is a sitting's full title, followed by its number if another sitting has the same
-//! title. A reserve sitting uses the number of the one that it replaces. The sittings of an examiner's test are compared
+//! title, or for one PC's sole officer by its start. A reserve sitting uses the number of the one that it replaces. The sittings of an examiner's test are compared
 //! with no others, so that a label tells nothing of other people's tests.
 
 use std::collections::{BTreeSet, HashMap};
@@ -50,7 +50,14 @@ impl<'a> Labels<'a> {
             .get(&(exam_title(self.state, sitting), sitting.title.as_str()))
         {
             Some(owner) if *owner != Some(id) && Listed::for_board(self.state).has_sitting(sitting) => {
-                format!("{title} (sitting {id})")
+                if self.state.approves_alone() {
+                    format!(
+                        "{title} ({})",
+                        self.state.zone().format(sitting.opens, "%-d %b %Y, %H:%M")
+                    )
+                } else {
+                    format!("{title} (sitting {id})")
+                }
             }
             Some(_) | None => title,
         }

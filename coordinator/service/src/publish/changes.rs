@@ -18,11 +18,12 @@ use state::{
     State,
     examiners::ExaminerId,
     mark_changes::{CERTIFICATES_PER_BLOCK, ChangePosition, Changed},
+    programmes::PROGRAMMES_LEVEL,
 };
 
 use self::cursor::Cursor;
 use super::results::standings::{self, MarkStatus, Source};
-use crate::{Caller, Handler, Service, ServiceError, blocking, lookup, programmes::certificates};
+use crate::{Caller, Handler, Remedy, Service, ServiceError, blocking, lookup, programmes::certificates};
 
 /// A page ends with the test that brings it to this many people.
 const PEOPLE_AT_ONCE: usize = 5_000;
@@ -47,6 +48,10 @@ enum Entry {
 impl Handler for ListMarkChanges {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let paging = Paging::new(None, self.limit, CHANGES_AT_ONCE)?;
+        if service.centre.read(State::level) < PROGRAMMES_LEVEL {
+            let why = "changes are recorded only once the upgrade is finished";
+            return Err(ServiceError::conflict(why).remedy(Remedy::FinishUpgrade));
+        }
         let owner = match &self.programme {
             Some(name) => Some(lookup::programme(&service, name)?),
             None => service.centre.read(|state| lookup::test_owner(state, &caller)),

@@ -25,7 +25,6 @@ use crate::{
     outline,
     output::Output,
     prepare::{class_tests::create, papers::test_banks},
-    times,
 };
 
 const POLL_EVERY: Duration = Duration::from_millis(200);

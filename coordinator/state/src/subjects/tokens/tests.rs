@@ -22,6 +22,8 @@ use crate::{
 
 const MANAGER: &str = "manager Farid (fln)";
 const TOKEN: &str = "program app#1 for fln, made by Farid";
+const READER: &str = "program copy#2 for fln, made by Farid";
+const OWN: &str = "program app#3 for Farid";
 const FARID: ExaminerId = ExaminerId(2);
 
 fn apply(state: &mut State, by: &str, command: Command) -> Result<(), Rejection> {
@@ -70,12 +72,11 @@ fn stage(trainer: Option<ExaminerId>, new_trainer: &str) -> Command {
     Command::Subject(SubjectCommand::ProgrammeLists(command))
 }
 
-#[test]
-fn a_token_issues_only_its_owners_commands_and_appoints_nobody() {
+/// Has all three tokens, and the trainer Tara.
+fn with_tokens_and_trainer() -> (State, ExaminerId) {
     let (mut state, changes) = (with_token(), &mut Changes::default());
     let trainer = state.add_trainer(FLN, "Tara", Instant(1), changes);
     state.set_trainers(FLN, [trainer].into(), Instant(1), changes);
-    let (reader, own) = ("program copy#2 for fln, made by Farid", "program app#3 for Farid");
     let read_only = NewToken {
         is_read_only: true,
         ..new_token("copy", 2)
@@ -91,8 +92,13 @@ fn a_token_issues_only_its_owners_commands_and_appoints_nobody() {
     )
     .unwrap();
     let actors: BTreeSet<_> = state.owners_tokens().map(|one| state.token_actor(one)).collect();
-    assert_eq!(actors, [TOKEN, reader, own].map(String::from).into());
+    assert_eq!(actors, [TOKEN, READER, OWN].map(String::from).into());
+    (state, trainer)
+}
 
+#[test]
+fn a_token_issues_only_its_owners_commands_and_appoints_nobody() {
+    let (state, trainer) = with_tokens_and_trainer();
     let tokens = |command| Command::Subject(SubjectCommand::Tokens(command));
     let reading = Command::Subject(SubjectCommand::Access(AccessCommand::NoteReading("x".into())));
     let invite = SubjectCommand::Programmes(ProgrammeCommand::Invite(FLN, BTreeSet::new()));
@@ -103,8 +109,8 @@ fn a_token_issues_only_its_owners_commands_and_appoints_nobody() {
     for (by, command, is_allowed) in [
         (TOKEN, upload(FLN), true),
         (TOKEN, upload(FARID), false),
-        (own, upload(FARID), true),
-        (own, upload(FLN), false),
+        (OWN, upload(FARID), true),
+        (OWN, upload(FLN), false),
         (TOKEN, Command::AddDistrict { name: "X".into() }, false),
         (TOKEN, Command::SignOut("Farid".into()), false),
         (TOKEN, Command::Subject(invite), false),
@@ -114,11 +120,11 @@ fn a_token_issues_only_its_owners_commands_and_appoints_nobody() {
         (TOKEN, stage(Some(trainer), ""), true),
         (TOKEN, stage(Some(ExaminerId(1)), ""), false),
         (TOKEN, stage(None, "Uma"), false),
-        (reader, upload(FLN), false),
-        (reader, stage(None, ""), false),
-        (reader, reading, true),
-        (reader, tokens(TokenCommand::NoteUse(2)), true),
-        (reader, tokens(TokenCommand::NoteUse(1)), false),
+        (READER, upload(FLN), false),
+        (READER, stage(None, ""), false),
+        (READER, reading, true),
+        (READER, tokens(TokenCommand::NoteUse(2)), true),
+        (READER, tokens(TokenCommand::NoteUse(1)), false),
         ("program app#9 for fln, made by Farid", upload(FLN), false),
         ("officer Asha", add(new_token("b", 9)), false),
         (
@@ -193,12 +199,12 @@ fn a_token_stays_ended_when_its_makers_rights_return() {
         approve(&mut suspended, &Act::Access(AccessChange::SetStrict(is_on)));
     }
 
-    for mut state in [dismissed, reset, suspended] {
-        assert_eq!(end(&state), Some(TokenEnd::Lapsed));
-        assert!(apply(&mut state, TOKEN, upload(FLN)).is_err());
+    for state in [&mut dismissed, &mut reset, &mut suspended] {
+        assert_eq!(end(state), Some(TokenEnd::Lapsed));
+        assert!(apply(state, TOKEN, upload(FLN)).is_err());
         // A new token of the same name does not revive the old one's commands.
-        apply(&mut state, MANAGER, add(new_token("app", 2))).unwrap();
-        assert!(apply(&mut state, TOKEN, upload(FLN)).is_err());
+        apply(state, MANAGER, add(new_token("app", 2))).unwrap();
+        assert!(apply(state, TOKEN, upload(FLN)).is_err());
         assert_eq!(state.owners_tokens().count(), 1);
     }
 }

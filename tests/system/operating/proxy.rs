@@ -88,10 +88,20 @@ async fn start_nginx(desk: &Desk) -> Result<Child> {
     let folder = desk.path("logs");
     let mut site = block_lines(&workspace().join("docs/operating/automate.md"), &["nginx"])?.join("\n");
     let identity = desk.path(IDENTITY).display().to_string();
+    let down = desk.address(Port::OtherPortal);
     for (example, own) in [
         ("listen 443", format!("listen {}", desk.address(Port::Nginx))),
-        ("server 192.0.2.2:7501; server 192.0.2.3:7501;", String::new()),
-        ("server 192.0.2.2:7500; server 192.0.2.3:7500;", String::new()),
+        (
+            "192.0.2.1:750[01]",
+            format!("({}|{})", desk.address(Port::Console), desk.address(Port::Api)),
+        ),
+        ("192.0.2.2:750[01]", "second".to_owned()),
+        ("192.0.2.3:750[01]", "third".to_owned()),
+        // These two machines are down, so nginx has to try the next.
+        ("192.0.2.2:7501", down.clone()),
+        ("192.0.2.3:7501", down.clone()),
+        ("192.0.2.2:7500", down.clone()),
+        ("192.0.2.3:7500", down),
         ("192.0.2.1:7501", desk.address(Port::Console)),
         ("192.0.2.1:7500", desk.address(Port::Api)),
         ("192.0.2.11:443", desk.address(Port::ExamPage)),

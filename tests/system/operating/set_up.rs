@@ -29,7 +29,8 @@ async fn until_shown(desk: &Desk, line: &str, holds: impl Fn(&Value) -> bool) ->
 pub(super) async fn main_server(desk: &mut Desk) -> Result<()> {
     let [link, api, second_link, second_api] =
         [Port::Link, Port::Api, Port::SecondLink, Port::SecondApi].map(|port| desk.address(port));
-    let first = [("192.0.2.1:7400", &*link), ("192.0.2.1:7500", &*api)];
+    let named = format!("{api} --host centre-1.example.org");
+    let first = [("192.0.2.1:7400", &*link), ("192.0.2.1:7500", &*named)];
     desk.twice("pariksha-coordinator init", &first).await?;
     fs::copy(
         desk.path("var/lib/pariksha-coordinator/ops.json"),

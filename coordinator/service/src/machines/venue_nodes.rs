@@ -13,7 +13,6 @@ use protocol::{
     hash::Hash,
     ids::NodeId,
     site::Site,
-    time::Instant,
     wire::{
         invitation::{COORDINATORS_MAX, Invitation},
         join::{JoinToken, Newcomer},

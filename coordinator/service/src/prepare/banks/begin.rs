@@ -95,6 +95,7 @@ pub(super) async fn draw(
             paper: None,
             what: format!("draw papers: {}", blueprint.title),
             done: true,
+            changed: true,
             first: None,
             request: None,
             also: Vec::new(),

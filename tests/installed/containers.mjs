@@ -154,6 +154,7 @@ async function volumesAreLost() {
   const after = (await machines()).flat();
   assert.deepEqual(after.filter((one) => !before.flat().includes(one)), ["main-1:7400 4", "exam-2:7411 3"]);
   assert.equal(after.length, 5);
+  await eventually(() => ctl("portal status --wait"));
 }
 
 async function anExamServerJoinsFromASecretFile() {

@@ -52,17 +52,13 @@ pub(crate) async fn run(command: TestCommand, client: &Client, output: &Output) 
         TestCommand::Create(options) => create::run(*options, client, output).await,
         TestCommand::List { skip } => {
             corrections::remind(client, output).await;
-            output.show(
-                &client
-                    .call(ListTests {
-                        exam: None,
-                        skip,
-                        district: None,
-                        limit: None,
-                    })
-                    .await?,
-                view::list,
-            )
+            let page = ListTests {
+                exam: None,
+                district: None,
+                skip,
+                limit: None,
+            };
+            output.show(&client.call(page).await?, view::list)
         }
         TestCommand::Show { test } => show(test, client, output).await,
         TestCommand::Slips { test, flags } => list_slips(test, flags, client, output).await,

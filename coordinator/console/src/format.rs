@@ -8,7 +8,7 @@ use protocol::{
     zone::{LocalTimeError, Zone},
 };
 
-use crate::{advice, texts::t, titles};
+use crate::{advice, titles};
 
 tokio::task_local! {
     /// The installation's time zone. It is set for each request.

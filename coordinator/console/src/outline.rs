@@ -97,7 +97,7 @@ mod tests {
         let html = Outline::new(|out| {
             out.heading(line.clone());
             out.fold(Tone::Warning, line.clone(), true, |out| {
-                out.table("A", [cells![line.clone()]])
+                out.table("A", [cells![line.clone()]]);
             });
             out.list(Tone::Look, line.clone(), [message(evil().repeat(100))]);
             out.0.push(Block::Quote(evil()));

@@ -129,7 +129,6 @@ pub(crate) fn backed_up(
     backup: &ops_api::machines::backups::BackupStatus,
     now: impl std::borrow::Borrow<i64>,
 ) -> crate::texts::Text {
-    use crate::texts::t;
     let now = *now.borrow();
     let state = match backup.current_at {
         None if backup.problem.is_some() => return t("one_pc.nothing_is_backed_up"),
@@ -149,7 +148,6 @@ pub(crate) fn backed_up(
 pub(crate) fn backup_check(backup: &ops_api::machines::backups::BackupStatus) -> Option<crate::texts::Text> {
     use ops_api::machines::backups::BackupCheck;
 
-    use crate::texts::t;
     let text = match backup.checked_by {
         None => t("one_pc.last_checked"),
         Some(BackupCheck::TrialRestore) => t("one_pc.last_checked_by_trial"),

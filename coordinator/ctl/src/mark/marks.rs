@@ -177,13 +177,17 @@ pub(crate) async fn run(command: MarksCommand, client: &Client, output: &Output)
                 count_late,
                 whole_test: false,
             };
-            let rows = output.spin("counting", client.call(request)).await?;
-            output.show(&rows, |rows| status(rows))
+            show_status(request, client, output).await
         }
         MarksCommand::Tolerance { sitting, item, marks } => {
             tolerate(sitting, item, marks, client, output).await
         }
     }
+}
+
+async fn show_status(request: GetMarkingStatus, client: &Client, output: &Output) -> Result<(), Failure> {
+    let rows = output.spin("counting", client.call(request)).await?;
+    output.show(&rows, |rows| status(rows))
 }
 
 async fn tolerate(

@@ -36,8 +36,8 @@ impl Handler for AnalyseItems {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let sitting = known_sitting(&service, self.sitting)?;
         match (self.whole_test, self.key_version, self.item) {
-            (false, version, item) => of_sitting(service, caller, (sitting, version, item)).await,
-            (true, None, None) => of_test(service, caller, sitting).await,
+            (false, version, item) => Box::pin(of_sitting(service, caller, (sitting, version, item))).await,
+            (true, None, None) => Box::pin(of_test(service, caller, sitting)).await,
             (true, ..) => Err(ServiceError::bad_request(
                 "`key_version` and `item` are about one paper; leave them out, or leave `whole_test` out",
             )),

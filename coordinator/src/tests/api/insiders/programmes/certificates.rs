@@ -153,7 +153,6 @@ async fn a_ruling_adds_a_certificate_and_another_goes_only_when_a_manager_confir
     until(board, [Some(Valid), None, None]).await;
     let mut cursor = String::new();
     assert_eq!(changed(board, &mut cursor).await, json!([["T1", false, false]]));
-    assert_eq!(changed(board, &mut cursor).await, json!([]));
     let anils = slip(board, &test, "T1").await;
     status_is(&site, &anils, "completed").await;
     let printed = print(&site, &anils).await;

@@ -183,16 +183,7 @@ async fn a_round_gives_each_batch_its_slot_and_the_next_needs_only_its_day() {
         ["a", "d", "c"].map(|id| board.opened(board.read(|state| paper(state, id))).items)
     });
     assert_eq!(before, after);
-    for (query, round, next) in [("limit=1", "2", json!(1)), ("skip=1&limit=1", "1", json!(null))] {
-        let page = board
-            .get(MEERA, &format!("programmes/fln/rounds?{query}"))
-            .await
-            .unwrap();
-        assert_eq!(
-            (&page["rounds"][0]["round"], &page["next"]),
-            (&json!(round), &next)
-        );
-    }
+    each_page_names_the_next(&board).await;
     assert!(
         before[0] == before[1] && before[0] != before[2],
         "each slot has one draw"
@@ -205,6 +196,19 @@ async fn a_round_gives_each_batch_its_slot_and_the_next_needs_only_its_day() {
 }
 
 /// Round 1 is two days ahead.
+async fn each_page_names_the_next(board: &Board) {
+    for (query, round, next) in [("limit=1", "2", json!(1)), ("skip=1&limit=1", "1", json!(null))] {
+        let page = board
+            .get(MEERA, &format!("programmes/fln/rounds?{query}"))
+            .await
+            .unwrap();
+        assert_eq!(
+            (&page["rounds"][0]["round"], &page["next"]),
+            (&json!(round), &next)
+        );
+    }
+}
+
 async fn a_second_round_is_checked(board: &Board) {
     let clash = board
         .preview_round("rounds", json!({ "days": [day(2)] }))

@@ -8,7 +8,7 @@ use protocol::{
     zone::{LocalTimeError, Zone},
 };
 
-use crate::{advice, titles};
+use crate::{advice, texts::t, titles};
 
 tokio::task_local! {
     /// The installation's time zone. It is set for each request.

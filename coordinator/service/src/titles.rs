@@ -87,6 +87,7 @@ fn restate(message: &str, district: Option<&str>, find: impl Fn(&str, &str) -> O
     let (mut done, mut rest) = (String::new(), message);
     while let Some(sign) = rest.chars().next() {
         let replaced = titled(&done, rest, &find)
+            .or_else(|| bare_paper(&done, rest, &find))
             .or_else(|| length_in_words(&done, rest))
             .or_else(|| Some((String::new(), after_district(&done, rest, district?)?)));
         if let Some((words, after)) = replaced {
@@ -142,6 +143,20 @@ fn titled<'a>(
         None => format!("“{title}”"),
     };
     Some((words, after))
+}
+
+/// Like [`titled`], for a paper's version without its noun, as in "another version of 1v1".
+fn bare_paper<'a>(
+    before: &str,
+    rest: &'a str,
+    find: impl Fn(&str, &str) -> Option<Title>,
+) -> Option<(String, &'a str)> {
+    let (name, after) = word(rest);
+    let is_named = name.starts_with(|sign: char| sign.is_ascii_digit())
+        && !before.ends_with("paper ")
+        && !before.ends_with("example ");
+    let found = is_named.then(|| find("paper", name))??;
+    Some((format!("“{}”", found.title), after))
 }
 
 /// Returns the words for a length of time such as `1h 30m` with which `rest` begins, and what follows it. It knows the
@@ -227,6 +242,7 @@ mod tests {
             ),
             ("in Campus, sitting 9 is over", "“Batch A” is over"),
             ("45m", "45 minutes"),
+            ("another version of 1v1", "another version of “भूगोल”"),
         ] {
             assert_eq!(restated(message), words);
         }
@@ -241,6 +257,7 @@ mod tests {
             "a rod of 2m in Campuses, resitting 9",
             "an open ` quote, “ and रवी",
             "Campus",
+            "there is no paper 1v1; write for example 1v1",
             "",
         ] {
             assert_eq!(restated(message), message);

@@ -84,6 +84,10 @@ fn title(state: &State, caller: &Caller, noun: &str, name: &str) -> Option<Title
 
 /// `find` gets each pair of words that may be a noun and a name.
 fn restate(message: &str, district: Option<&str>, find: impl Fn(&str, &str) -> Option<Title>) -> String {
+    // A table's cell may have nothing else.
+    if district == Some(message) {
+        return "This PC".into();
+    }
     let (mut done, mut rest) = (String::new(), message);
     while let Some(sign) = rest.chars().next() {
         let replaced = titled(&done, rest, &find)
@@ -242,6 +246,7 @@ mod tests {
             ),
             ("in Campus, sitting 9 is over", "“Batch A” is over"),
             ("45m", "45 minutes"),
+            ("Campus", "This PC"),
             ("another version of 1v1", "another version of “भूगोल”"),
         ] {
             assert_eq!(restated(message), words);
@@ -256,7 +261,6 @@ mod tests {
             "the notice \"see paper 1v1 in Campus\", `sitting 9` and “2m more time”",
             "a rod of 2m in Campuses, resitting 9",
             "an open ` quote, “ and रवी",
-            "Campus",
             "there is no paper 1v1; write for example 1v1",
             "",
         ] {

@@ -66,11 +66,12 @@ export class OwnSystem {
   async copies(expected) {
     await eventually(async () => assert.deepEqual(await this.#inWorkbook(), expected));
     await this.script("marks");
-    using copy = new DatabaseSync(inFolder("marks.db"), { readOnly: true });
-    const rows = copy.prepare("SELECT * FROM marks ORDER BY round").all();
+    const copy = new DatabaseSync(inFolder("marks.db"), { readOnly: true });
+    const [marks, certificates] = ["marks ORDER BY round", "certificates ORDER BY id"].map((table) => copy.prepare(`SELECT * FROM ${table}`).all());
+    copy.close();
     const shown = ({ status, total, max }) => (status === "marked" ? `${total}/${max}` : status);
-    const each = Object.entries(Object.groupBy(rows, ({ id }) => id));
+    const each = Object.entries(Object.groupBy(marks, ({ id }) => id));
     assert.deepEqual(Object.fromEntries(each.map(([id, own]) => [id, own.map(shown)])), expected);
-    return { marks: rows, certificates: copy.prepare("SELECT * FROM certificates ORDER BY id").all() };
+    return { marks, certificates };
   }
 }

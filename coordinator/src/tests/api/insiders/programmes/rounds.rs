@@ -195,7 +195,6 @@ async fn a_round_gives_each_batch_its_slot_and_the_next_needs_only_its_day() {
     board.stop().await;
 }
 
-/// Round 1 is two days ahead.
 async fn each_page_names_the_next(board: &Board) {
     for (query, round, next) in [("limit=1", "2", json!(1)), ("skip=1&limit=1", "1", json!(null))] {
         let page = board
@@ -209,6 +208,7 @@ async fn each_page_names_the_next(board: &Board) {
     }
 }
 
+/// Round 1 is two days ahead.
 async fn a_second_round_is_checked(board: &Board) {
     let clash = board
         .preview_round("rounds", json!({ "days": [day(2)] }))

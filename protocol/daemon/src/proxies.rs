@@ -15,8 +15,16 @@ const HOPS_MAX: usize = 8;
 
 /// The addresses and networks of the reverse proxies whose `X-Forwarded-For` is believed. The default is none.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(try_from = "Vec<String>", into = "Vec<String>")]
+#[serde(try_from = "Written", into = "Vec<String>")]
 pub struct TrustedProxies(Arc<[IpNet]>);
+
+/// The setting as it is written. A text is taken too, so that `config set` reports a wrong entry, and not a wrong type.
+#[derive(Deserialize)]
+#[serde(untagged, expecting = "a list of IP addresses and networks")]
+enum Written {
+    List(Vec<String>),
+    Text(String),
+}
 
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
 pub enum BadProxy {
@@ -71,6 +79,19 @@ fn parse_hop(entry: &[u8]) -> Option<IpAddr> {
     let text = str::from_utf8(entry).ok()?.trim();
     let with_port = || text.parse::<SocketAddr>().ok().map(|address| address.ip());
     text.parse().ok().or_else(with_port)
+}
+
+impl TryFrom<Written> for TrustedProxies {
+    type Error = BadProxy;
+
+    fn try_from(written: Written) -> Result<Self, BadProxy> {
+        match written {
+            Written::List(entries) => entries.try_into(),
+            Written::Text(text) => {
+                Vec::from_iter(text.split(',').map(|entry| entry.trim().to_owned())).try_into()
+            }
+        }
+    }
 }
 
 impl TryFrom<Vec<String>> for TrustedProxies {

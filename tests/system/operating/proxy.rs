@@ -71,10 +71,10 @@ impl Door {
             .status())
     }
 
-    async fn wrong_hall_code(&self, who: (u8, u8)) -> Result<StatusCode> {
-        let form = json!({ "name": "Asha", "code": "1" });
+    async fn wrong_code(&self, who: (u8, u8)) -> Result<StatusCode> {
+        let form = json!({ "candidate": 1, "access_code": "a typo" });
         Ok(self
-            .post("/hall/sign-in", who)?
+            .post("/api/v1/sign-in", who)?
             .json(&form)
             .send()
             .await?
@@ -181,18 +181,14 @@ async fn at_the_console(desk: &Desk) -> Result<()> {
     Ok(())
 }
 
+/// This exam server allows each address one wrong code a minute.
 async fn at_the_exam_server(desk: &Desk) -> Result<()> {
-    let hall = Door::new(desk, Port::Nginx, "mumbai-1.exam.example.org");
+    let page = Door::new(desk, Port::Nginx, "mumbai-1.exam.example.org");
     let outside = Door::new(desk, Port::ExamPage, "localhost");
-    for (door, from) in [(&hall, 2), (&outside, 4)] {
-        for _ in 0..10 {
-            assert_eq!(door.wrong_hall_code((from, 3)).await?, StatusCode::UNAUTHORIZED);
-        }
-        assert_eq!(
-            door.wrong_hall_code((from, 5)).await?,
-            StatusCode::TOO_MANY_REQUESTS
-        );
+    for (door, from) in [(&page, 2), (&outside, 4)] {
+        assert_eq!(door.wrong_code((from, 3)).await?, StatusCode::UNAUTHORIZED);
+        assert_eq!(door.wrong_code((from, 5)).await?, StatusCode::TOO_MANY_REQUESTS);
     }
-    assert_eq!(hall.wrong_hall_code((3, 2)).await?, StatusCode::UNAUTHORIZED);
+    assert_eq!(page.wrong_code((3, 2)).await?, StatusCode::UNAUTHORIZED);
     Ok(())
 }

@@ -104,6 +104,8 @@ pub(super) async fn exam_server(desk: &mut Desk) -> Result<()> {
         &[("192.0.2.7", "127.0.0.1")],
     )
     .await?;
+    desk.json("pariksha-node config set http.rates.sign_in_per_address 1")
+        .await?;
     let run = desk.command("pariksha-node run", &[])?;
     desk.start("node", &run)?;
     until_shown(desk, "parikshactl web list", |rows| {
@@ -264,6 +266,10 @@ pub(super) async fn other_requests_are_refused(desk: &Desk) -> Result<()> {
     let token = "parikshactl token add prometheus --out etc/prometheus/pariksha.token --roles";
     let files = desk.traces().await?;
     for (line, difference) in [
+        (
+            "pariksha-node config set http.trusted_proxies nginx".to_owned(),
+            "`nginx` is no IP address or network".to_owned(),
+        ),
         (
             format!("{init} Goa"),
             "--cluster is Maharashtra here, and not Goa".to_owned(),

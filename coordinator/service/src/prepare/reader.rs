@@ -15,6 +15,8 @@ pub(crate) struct Reader {
     trainer: Option<ExaminerId>,
     /// Whether she is an officer or an auditor, who also see the people of all tests.
     sees_all: bool,
+    /// Whether the caller is an owner's token, which has none of its maker's duties in programmes.
+    is_token: bool,
 }
 
 impl Reader {
@@ -24,6 +26,7 @@ impl Reader {
             examiner: caller.examiner(),
             trainer: caller.trainer(),
             sees_all: caller.has(Permission::Records),
+            is_token: caller.is_owners_token(),
         }
     }
 
@@ -56,7 +59,7 @@ impl Reader {
         let trainer = match self.examiner {
             None => self.sees_all.then_some(None)?,
             Some(own) if own == programme => self.trainer,
-            Some(_) if state.is_suspended(&Grant::Account(programme.0)) => return None,
+            Some(_) if self.is_token || state.is_suspended(&Grant::Account(programme.0)) => return None,
             Some(own) => (state.duty_in(programme, own)? == Duty::Trainer).then_some(own),
         };
         Some(move |one: &Member| trainer.is_none() || (one.group.trainer == trainer && !one.is_removed))

@@ -38,9 +38,10 @@ pub(crate) fn newest(
             .or(caller.examiner())
             .filter(|id| *id != programme);
         let trainer = match person.map(|person| state.duty_in(programme, person)) {
-            Some(None) => continue,
+            // An examiner's own token has none of her duties in programmes.
+            Some(duty) if duty.is_none() || caller.is_owners_token() => continue,
             Some(Some(Duty::Trainer)) => person,
-            Some(Some(Duty::Manager)) | None => None,
+            Some(_) | None => None,
         };
         let newest = state.rounds(programme).rev().take(SEARCHED_MAX);
         all.extend(newest.map(|(id, round)| (Reverse((first_start(round), id)), programme, trainer)));

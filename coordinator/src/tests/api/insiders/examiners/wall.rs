@@ -158,15 +158,20 @@ async fn what_succeeds_for_the_owner_finds_nothing_for_another_examiner_or_in_an
                     faults.push(format!("{}: no test of Farid's reached {stage:?}", spec.name));
                 }
             }
-            for who in [FARID, FARIDS_TOKEN] {
-                for target in [&hers, &exam] {
-                    faults.extend(intrude(&board, who, target, |named| build(named, named)).await);
-                    if let Some(his) = &his {
-                        faults.extend(intrude(&board, who, target, |named| build(his, named)).await);
-                    }
+            let intruders = [(FARID, &hers), (FARID, &exam), (FARIDS_TOKEN, &hers)].into_iter();
+            for (who, target) in intruders.chain(fixtures::is_full().then_some((FARIDS_TOKEN, &exam))) {
+                faults.extend(intrude(&board, who, target, |named| build(named, named)).await);
+                if let Some(his) = &his {
+                    faults.extend(intrude(&board, who, target, |named| build(his, named)).await);
                 }
             }
-            let (by_token, found) = ESHAS.send(&board, &own).await;
+            // A test's title and a corrected key reach beyond one test, so the token chooses others than its owner.
+            let mut first = build(&hers, &hers);
+            first.body = first
+                .body
+                .replace(spec.name, "By a token")
+                .replace("\n1,B", "\n1,D");
+            let (by_token, found) = ESHAS.send(&board, &first).await;
             faults.extend(found);
             if let Some(why) = by_token.as_ref().err().filter(|_| !is_withheld(spec)) {
                 faults.push(format!("{own:?} fails for its owner's token: {why}"));

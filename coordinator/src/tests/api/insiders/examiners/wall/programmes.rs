@@ -206,7 +206,12 @@ async fn each_operation_reaches_a_programme_only_for_its_manager_and_a_group_onl
     for (target, spec) in listed.iter().map(|spec| (&targets[0], *spec)).chain(planned) {
         for (place, request) in all_requests(spec, target, target).into_iter().enumerate() {
             let build = |path: &Target, body: &Target| all_requests(spec, path, body).swap_remove(place);
-            for who in [OJAS, OF_ICT, MEERAS_OWN] {
+            // In the short form, each token sends each operation once.
+            let is_first = target.test.name == targets[0].test.name;
+            let tokens = [OF_ICT, MEERAS_OWN]
+                .into_iter()
+                .filter(|_| is_first || fixtures::is_full());
+            for who in tokens.chain([OJAS]) {
                 faults.extend(intrude(&board, who, target, |named| build(named, named)).await);
             }
             // The manager cannot carry anything from the programme into a test of her own.

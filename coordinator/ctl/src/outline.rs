@@ -8,7 +8,7 @@ use protocol::wording::and_more;
 
 use crate::{
     failure::Failure,
-    output::{Output, printable, quoted, table},
+    output::{Output, printable, quoted, wrapped_table},
     times,
 };
 
@@ -103,7 +103,7 @@ fn block(block: &Block, shown_max: usize) -> Vec<String> {
                 .iter()
                 .take(shown_max)
                 .map(|row| row.iter().map(line).collect());
-            [table(header, shown)]
+            [wrapped_table(header, shown)]
                 .into_iter()
                 .chain(more(rows.len()))
                 .collect()

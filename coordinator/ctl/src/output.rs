@@ -2,7 +2,7 @@
 
 use std::{fmt::Write as _, io::IsTerminal, time::Duration};
 
-use comfy_table::{Table, presets};
+use comfy_table::{ContentArrangement, Table, presets};
 use daemon::telemetry::say;
 use indicatif::{ProgressBar, ProgressStyle};
 use ops_api::InputError;
@@ -238,6 +238,17 @@ fn escaped(json: String) -> String {
 }
 
 pub(super) fn table(header: &[&str], rows: impl IntoIterator<Item = Vec<String>>) -> String {
+    filled_table(header, rows).trim_fmt()
+}
+
+/// Like [`table`], for cells with sentences, which are wrapped to the width of a terminal.
+pub(super) fn wrapped_table(header: &[&str], rows: impl IntoIterator<Item = Vec<String>>) -> String {
+    let mut table = filled_table(header, rows);
+    table.set_content_arrangement(ContentArrangement::Dynamic);
+    table.trim_fmt()
+}
+
+fn filled_table(header: &[&str], rows: impl IntoIterator<Item = Vec<String>>) -> Table {
     let mut table = Table::new();
     table
         .load_style(presets::UTF8_HORIZONTAL_ONLY)
@@ -245,7 +256,7 @@ pub(super) fn table(header: &[&str], rows: impl IntoIterator<Item = Vec<String>>
     for row in rows {
         table.add_row(row);
     }
-    table.trim_fmt()
+    table
 }
 
 #[cfg(test)]

@@ -57,7 +57,11 @@ pub(super) fn closing(out: &mut Outline, found: &ClosingPreview, reader: Reader)
     }
     let does =
         "Closing writes an answer sheet for each candidate, and opens the answer key. It cannot be undone.";
-    let takes = for_board(reader, "two officers and a reason.", "a reason.");
+    let takes = for_board(
+        reader,
+        "two officers and a reason.",
+        "an exception, with a reason.",
+    );
     out.say(format!("{does} Afterwards, each change to a sheet takes {takes}"));
     // The console shows the refusal in the place of its button.
     let refusal = found

@@ -180,7 +180,7 @@ pub fn pass_marks(summary: &Summary) -> Outline {
         let pass = Span::Number(one.pass.to_string());
         let needs = Span::Number(format!("{} of {}", one.needed, one.max));
         let share = 100.0 * f64::from(one.reached) / f64::from(one.candidates.max(1));
-        let reached = words![one.reached, quiet(format!("{share:.1}%"))];
+        let reached = words![one.reached, quiet(format!("({share:.1}%)"))];
         cells![capitalised(&one.group), pass, needs, one.candidates, reached]
     });
     let header = "Who|Pass mark|Needs|Candidates|Reach it, including the withheld";

@@ -1,12 +1,13 @@
 // The manual's page "Connect your own system", followed to the letter in the programme of programme.mjs. Its script holds a third round
 // with a token, and its copy of the marks must equal the workbook after each change.
 import assert from "node:assert/strict";
-import { execFile } from "node:child_process";
+import { execFile, execFileSync } from "node:child_process";
 import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { DatabaseSync } from "node:sqlite";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { ctl, eventually, file, local, path, workbook } from "./system.mjs";
+import { PASSWORD } from "./people.mjs";
+import { PROGRAM, ctl, eventually, local, path, workbook } from "./system.mjs";
 
 const inCheckout = (name) => fileURLToPath(new URL(`../../../${name}`, import.meta.url));
 const PAGE = readFileSync(inCheckout("docs/guides/connect.md"), "utf8");
@@ -30,11 +31,11 @@ export async function generatesClient() {
 
 /** An institute's own system, which has only the script and two tokens. */
 export class OwnSystem {
-  /** `session` is the manager's. */
-  static async connects(programme, session) {
+  static async connects(programme, managersName) {
     const { ca, urls } = JSON.parse(readFileSync(path("ops.json"), "utf8"));
     writeFileSync(inFolder("ca.pem"), ca);
-    const manager = file("manager.token", [session]);
+    const manager = path("manager.token");
+    execFileSync(PROGRAM, ["ctl", "--token-file", manager, "login", managersName], { input: `${PASSWORD}\n`, stdio: "pipe" });
     for (const [name, ...flags] of [["app"], ["reader", "--read-only"]]) {
       await ctl("--token-file", manager, "token", "add", name, "--programme", programme, "--out", path(`${name}.token`), ...flags);
     }

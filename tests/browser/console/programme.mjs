@@ -167,10 +167,10 @@ async function thirdRoundIsSat(device, system, slips, earlier) {
   return mover;
 }
 
-async function ownSystemFollows(device, manager, slips, earlier) {
+async function ownSystemFollows(device, slips, earlier) {
   await generatesClient();
-  const [[{ name: programme }], [session]] = [await ctl("programme", "list"), await manager.page.context().cookies()];
-  const system = await OwnSystem.connects(programme, session.value);
+  const [{ name: programme }] = await ctl("programme", "list");
+  const system = await OwnSystem.connects(programme, MANAGER);
   const mover = await thirdRoundIsSat(device, system, slips, earlier);
   const first = await system.copies({ MH1: ["1/2", "2/2", "1/2"], MH2: ["0/2", "2/2", "2/2"], MH3: ["1/2", "1/2", "0/2"] });
   assert.deepEqual(first.certificates.map(({ id }) => id), ["MH1", "MH2"]);
@@ -178,7 +178,9 @@ async function ownSystemFollows(device, manager, slips, earlier) {
   // The ruling makes the second option right in all six tests, and gives Sana her certificate. The late answer chooses it too.
   const { paper, item } = (await system.asManager("round", "questions", programme)).questions.find((one) => one.question.startsWith("Who leads"));
   await system.asManager("paper", "key", "correct", paper, file("key.csv", ["item,key", `${item},B`]), "--yes");
-  await mover.call("attempt/responses", { responses: [{ item, seq: 9, response: { choice: 2 }, marked: false }] });
+  // His exam server refuses an answer after the hand-in, but keeps it for the manager's decision.
+  const late = { item, seq: 9, response: { choice: 2 }, marked: false };
+  await assert.rejects(mover.call("attempt/responses", { responses: [late] }), /problem:submitted/u);
   const ruled = { MH1: ["2/2", "1/2", "2/2"], MH3: ["2/2", "2/2", "1/2"] };
   const { marks } = await system.copies({ ...ruled, MH2: ["1/2", "1/2", "held-back"] });
 
@@ -228,5 +230,5 @@ export async function holdsRounds(device) {
   await manager.page.goto("/");
   await trainerSeesHerOwn(device, manager);
   await opensHerCertificate(device, after[MOVER]);
-  await ownSystemFollows(device, manager, after, held);
+  await ownSystemFollows(device, after, held);
 }

@@ -16,7 +16,7 @@ x-server: &server
   stop_grace_period: 1m
   # Lets a server listen at port 443 without root.
   sysctls: { net.ipv4.ip_unprivileged_port_start: 443 }
-  # The image has the same check, but Podman does not read it from there.
+  # The image has the same check, but the OCI format does not oblige an engine to read it.
   healthcheck: { test: [CMD, pariksha, container, health], interval: 10s, start_period: 5m }
 
 x-urls:

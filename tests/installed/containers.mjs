@@ -6,7 +6,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { totp } from "../browser/console/totp.mjs";
-import { DESK, MAINS, SERVERS, compose, healthy, inspect, isDocker, lose, theEngine, tryCompose, tryCtl, volume } from "./engine.mjs";
+import { DESK, MAINS, SERVERS, compose, healthy, inspect, lose, theEngine, tryCompose, tryCtl, volume } from "./engine.mjs";
 import { Board } from "./exams.mjs";
 import { WORK, eventually, sh, succeeded } from "./shell.mjs";
 
@@ -116,8 +116,7 @@ async function aSecondUpChangesNothing() {
   await compose("up --detach");
   assert.equal(succeeded(await setup()), "Ready. The console is at https://console.pariksha.localhost:7501");
   assert.deepEqual([await machines(), await audit()], before);
-  // Compose makes the containers of Podman 4 anew at each `up`.
-  if (isDocker) assert.deepEqual(await starts(), started);
+  assert.deepEqual(await starts(), started);
   await board.answer(1);
   // As in an upgrade: new containers, which may get each other's addresses.
   await compose("down");
@@ -222,16 +221,15 @@ async function aFirstStartIsKilled() {
   assert.deepEqual(hosts, SERVERS.slice(0, -1));
 }
 
-/** The guide's commands for separate hosts, and the upgrade's step for the earlier image's volume. */
-async function onTheHostsNetwork() {
+/** The guide's commands for separate hosts, but not on the host's network, and the upgrade's step for the earlier image's volume. */
+async function withoutCompose() {
   const { Image } = (await inspect("main-1")).Config;
   await compose("down --volumes");
-  await sh("echo 443 >/proc/sys/net/ipv4/ip_unprivileged_port_start");
   const start = (/** @type {string} */ name, /** @type {string} */ more) =>
-    sh(`docker run --detach --name ${name} --network host --read-only --cap-drop ALL ${more}`);
+    sh(`docker run --detach --name ${name} --read-only --cap-drop ALL ${more}`);
   const isReady = (/** @type {string} */ name) => eventually(() => sh(`docker exec ${name} pariksha container health`));
   const main = `--volume key:/run/secrets:ro --env PARIKSHA_HOST=127.0.0.1 ${Image} main-server`;
-  const operator = "docker run --rm --network host --volume operator:/operator";
+  const operator = "docker run --rm --network container:first --volume operator:/operator";
   await start("first", `--volume first:/data ${main}`);
   assert.match(await sh(`${operator} --env PARIKSHA_NAME=Apart --env PARIKSHA_OFFICERS=one,two --env PARIKSHA_URL=https://127.0.0.1:7501 \
     --volume first:/servers/main/127.0.0.1 --volume key:/run/secrets ${Image} setup`), /officer two alone/u);
@@ -249,7 +247,7 @@ async function onTheHostsNetwork() {
 
 const steps = [
   theEngine, oneCommand, theServersAreConfined, theOfficersFollowTheirLinks, anExamThroughRestarts, aSecondUpChangesNothing,
-  healthFailsWithoutAMajority, volumesAreLost, anExamServerJoinsFromASecretFile, theMainServerIsRestored, aFirstStartIsKilled, onTheHostsNetwork,
+  healthFailsWithoutAMajority, volumesAreLost, anExamServerJoinsFromASecretFile, theMainServerIsRestored, aFirstStartIsKilled, withoutCompose,
 ];
 let code = 0;
 for (const step of steps) {

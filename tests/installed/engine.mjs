@@ -1,9 +1,8 @@
-// A container engine of the test's own, and deploy/compose.yaml in it. Docker's client and Compose speak to Podman too.
+// A Docker daemon of the test's own, and deploy/compose.yaml in it.
 import { mkdirSync, writeFileSync } from "node:fs";
 
 import { WORK, eventually, run, serve, sh } from "./shell.mjs";
 
-export const isDocker = process.env.ENGINE === "docker";
 export const MAINS = ["main-1", "main-2", "main-3"];
 export const SERVERS = [...MAINS, "exam-1", "exam-2", "portal"];
 /** The folder that `ctl` works in. */
@@ -11,24 +10,18 @@ export const DESK = `${WORK}/desk`;
 
 /** Starts the engine, and loads the image as a user would. */
 export async function theEngine() {
-  for (const name of Object.keys(process.env).filter((one) => /^(?:DOCKER|COMPOSE|CONTAINER|PARIKSHA)_/u.test(one))) delete process.env[name];
+  for (const name of Object.keys(process.env).filter((one) => /^(?:DOCKER|COMPOSE|PARIKSHA)_/u.test(one))) delete process.env[name];
   Object.assign(process.env, {
     DOCKER_HOST: "unix:///run/engine.sock",
     DOCKER_CONFIG: `${WORK}/client`,
     COMPOSE_FILE: `${WORK}/release/compose.yaml`,
-    CONTAINERS_CONF: `${WORK}/containers.conf`,
   });
   mkdirSync(DESK);
   await sh(`ip link set lo up; mount -t tmpfs run /run; chown 7400 ${DESK}`);
   writeFileSync(`${WORK}/daemon.json`, JSON.stringify({ "data-root": `${WORK}/store`, "deprecated-key-path": `${WORK}/key.json` }));
-  // Podman's own limits can be higher than this process may ask for.
-  const files = await sh("ulimit -Hn");
-  writeFileSync(`${WORK}/containers.conf`, `[containers]\ndefault_ulimits = ["nofile=${files}:${files}", "nproc=4096:4096"]\n`);
-  const podman = `podman --root ${WORK}/store --runroot /run/store --network-config-dir ${WORK}/networks --runtime runc \
-    --cgroup-manager cgroupfs --events-backend file system service --time 0`;
-  serve(`exec ${isDocker ? `dockerd --config-file ${WORK}/daemon.json --host` : podman} $DOCKER_HOST`);
+  serve(`exec dockerd --config-file ${WORK}/daemon.json --host $DOCKER_HOST`);
   const version = await eventually(() => sh("docker version --format '{{.Server.Version}}'"), 60);
-  console.log(`  ${process.env.ENGINE} ${version}; ${await sh(`docker load --input ${WORK}/release/*.oci.tar`)}`);
+  console.log(`  Docker ${version}; ${await sh(`docker load --input ${WORK}/release/*.oci.tar`)}`);
 }
 
 /** @param {string} words @returns {Promise<string>} what the command printed, which must succeed */
@@ -46,13 +39,13 @@ export const inspect = async (service) => JSON.parse(await sh(`docker inspect pa
 /** @param {string} name @returns {Promise<string>} the volume's folder on the host */
 export const volume = (name) => sh(`docker volume inspect --format '{{.Mountpoint}}' pariksha_${name}`);
 
-/** Waits until the services pass their health checks. Podman runs those by itself only under systemd. @param {string[]} services */
+/** Waits until the services pass their health checks. @param {string[]} services */
 export async function healthy(services = SERVERS) {
   for (const service of services) {
     await eventually(async () => {
       await compose(`exec -T ${service} pariksha container health`);
       const { State } = await inspect(service);
-      if (isDocker && State.Health.Status !== "healthy") throw new Error(`${service} is ${State.Health.Status}`);
+      if (State.Health.Status !== "healthy") throw new Error(`${service} is ${State.Health.Status}`);
     });
   }
 }

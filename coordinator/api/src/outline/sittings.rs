@@ -84,7 +84,7 @@ pub fn terms(terms: &DistrictTerms, now: i64) -> Line {
         added(terms.late_ms).map(|time| tag(format!("ends {time} later"))),
         added(terms.more_time_ms).map(|time| tag(format!("{time} more"))),
         (terms.moved_ms != 0).then(|| tag("moved")),
-        terms.reserve.map(|_| tag(format!("Paper {}", terms.paper))),
+        terms.reserve.map(|_| format!("Paper {}", terms.paper)),
         terms.reserve.map(|id| Span::Hint(format!("as sitting {id}"))),
         (terms.notices > 0).then(|| tag(terms.notices.counted("# {notice|notices}")))
     ]
@@ -102,7 +102,7 @@ pub(super) fn releases(out: &mut Outline, plan: &ReleasesPreview) {
             let origin = one.draw.map_or("uploaded whole".into(), |number| {
                 format!("drawn from a bank, draw {number}")
             });
-            let paper = words![strong(format!("Paper {}", one.paper)), tag(origin), Span::Break];
+            let paper = words![format!("Paper {}", one.paper), tag(origin), Span::Break];
             let lead = one
                 .lead_ms()
                 .map(|ms| strong(format!("That is {} before its last sitting opens.", length(ms))));
@@ -132,7 +132,7 @@ fn affected(one: &AffectedSitting) -> Line {
     let registered = one.registered.counted("# registered");
     let about = [exam, one.places.join(", "), registered].join(" · ");
     let number = Span::Hint(format!("Sitting {},", one.sitting));
-    words![number, &one.title, ":", times, tags, Span::Break, quiet(about)]
+    words![number, &one.title, ":", times, tags, Span::Break, about]
 }
 
 pub(super) fn zone(out: &mut Outline, change: &ZonePreview) {

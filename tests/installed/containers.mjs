@@ -221,33 +221,9 @@ async function aFirstStartIsKilled() {
   assert.deepEqual(hosts, SERVERS.slice(0, -1));
 }
 
-/** The guide's commands for separate hosts, but not on the host's network, and the upgrade's step for the earlier image's volume. */
-async function withoutCompose() {
-  const { Image } = (await inspect("main-1")).Config;
-  await compose("down --volumes");
-  const start = (/** @type {string} */ name, /** @type {string} */ more) =>
-    sh(`docker run --detach --name ${name} --read-only --cap-drop ALL ${more}`);
-  const isReady = (/** @type {string} */ name) => eventually(() => sh(`docker exec ${name} pariksha container health`));
-  const main = `--volume key:/run/secrets:ro --env PARIKSHA_HOST=127.0.0.1 ${Image} main-server`;
-  const operator = "docker run --rm --network container:first --volume operator:/operator";
-  await start("first", `--volume first:/data ${main}`);
-  assert.match(await sh(`${operator} --env PARIKSHA_NAME=Apart --env PARIKSHA_OFFICERS=one,two --env PARIKSHA_URL=https://127.0.0.1:7501 \
-    --volume first:/servers/main/127.0.0.1 --volume key:/run/secrets ${Image} setup`), /officer two alone/u);
-  await isReady("first");
-  await sh(`cd ${DESK}; ${operator} --entrypoint parikshactl ${Image} portal invite https://results.example:8440 >invitation
-    openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=results.example -keyout key.pem -out chain.pem; chown 7400 key.pem`);
-  await start("results", `--volume results:/data --volume ${DESK}:/run/secrets:ro --env PARIKSHA_URL=https://results.example:8440 \
-    --env PARIKSHA_PORTAL_HTTP__CERTIFICATE_FILE=/run/secrets/chain.pem --env PARIKSHA_PORTAL_HTTP__KEY_FILE=/run/secrets/key.pem ${Image} portal`);
-  await isReady("results");
-  await sh("docker stop first results");
-  await start("moved", `--volume moved:/data --volume "$(docker volume inspect --format '{{.Mountpoint}}' first)/server:/data/server" ${main}`);
-  await isReady("moved");
-  await sh("docker stop moved");
-}
-
 const steps = [
   theEngine, oneCommand, theServersAreConfined, theOfficersFollowTheirLinks, anExamThroughRestarts, aSecondUpChangesNothing,
-  healthFailsWithoutAMajority, volumesAreLost, anExamServerJoinsFromASecretFile, theMainServerIsRestored, aFirstStartIsKilled, withoutCompose,
+  healthFailsWithoutAMajority, volumesAreLost, anExamServerJoinsFromASecretFile, theMainServerIsRestored, aFirstStartIsKilled,
 ];
 let code = 0;
 for (const step of steps) {

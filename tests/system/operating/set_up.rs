@@ -79,6 +79,20 @@ pub(super) async fn main_server(desk: &mut Desk) -> Result<()> {
     until_shown(desk, "parikshactl coordinator list", |rows| {
         rows[1]["voter"] == true
     })
+    .await?;
+    until_contexts_name_both(desk).await
+}
+
+/// The first coordinator and parikshactl each add a new machine to their `ops.json`, a moment after it has started.
+async fn until_contexts_name_both(desk: &Desk) -> Result<()> {
+    until("both ops.json name both machines", async || {
+        desk.json("parikshactl coordinator list").await?;
+        for file in ["var/lib/pariksha-coordinator/ops.json", "etc/pariksha/ops.json"] {
+            let context: Value = serde_json::from_slice(&fs::read(desk.path(file))?)?;
+            ensure!(context["urls"][1].is_string(), "{file}: {}", context["urls"]);
+        }
+        Ok(())
+    })
     .await
 }
 

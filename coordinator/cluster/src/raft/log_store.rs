@@ -9,6 +9,7 @@ use std::{
     io,
     ops::RangeBounds,
     sync::{Arc, Mutex, MutexGuard, PoisonError},
+    time::Duration,
 };
 
 use openraft::{
@@ -18,7 +19,7 @@ use openraft::{
 
 use daemon::CancellationToken;
 use store::disk::Disk;
-use tokio::sync::watch;
+use tokio::{sync::watch, time::Instant};
 
 use super::{
     entry_cache::EntryCache,
@@ -29,6 +30,9 @@ use super::{
 /// The free disk space that a write waits for. It is more than openraft writes at once.
 const ROOM_BYTES: u64 = 24 << 20;
 
+/// A write that takes longer than this means that the disk hangs.
+const WRITE_TIME_MAX: Duration = Duration::from_secs(10);
+
 /// The Raft log. Clones share it.
 #[derive(Debug, Clone)]
 pub(super) struct LogStore {
@@ -36,6 +40,8 @@ pub(super) struct LogStore {
     cache: Arc<Mutex<EntryCache>>,
     applied: Option<(watch::Receiver<u64>, CancellationToken)>,
     disk: Option<Disk>,
+    /// When the write that is under way began.
+    writing_since: watch::Sender<Option<Instant>>,
 }
 
 impl LogStore {
@@ -45,6 +51,7 @@ impl LogStore {
             cache: Arc::default(),
             applied: None,
             disk: None,
+            writing_since: watch::Sender::new(None),
         }
     }
 
@@ -63,6 +70,12 @@ impl LogStore {
             disk: Some(disk),
             ..self
         }
+    }
+
+    /// Returns whether a write has taken too long by `now`. It does not wait for the log's lock, which that write holds.
+    pub(super) fn hangs(&self, now: Instant) -> bool {
+        let since = *self.writing_since.borrow();
+        since.is_some_and(|since| now.duration_since(since) > WRITE_TIME_MAX)
     }
 
     pub(super) fn is_displaced(&self) -> bool {
@@ -134,9 +147,10 @@ impl LogStore {
             }
             write(&mut store.lock())
         };
-        daemon::blocking::spawn(write)
-            .await
-            .unwrap_or_else(|error| Err(WalError::Failed(error.to_string())))
+        self.writing_since.send_replace(Some(Instant::now()));
+        let written = daemon::blocking::spawn(write).await;
+        self.writing_since.send_replace(None);
+        written.unwrap_or_else(|error| Err(WalError::Failed(error.to_string())))
     }
 
     async fn read(
@@ -256,9 +270,22 @@ impl RaftLogStorage<TypeConfig> for LogStore {
 
 #[cfg(test)]
 mod tests {
-    use std::time::Duration;
-
     use super::*;
+
+    #[tokio::test]
+    async fn a_write_that_does_not_return_counts_as_a_hang_until_it_does() {
+        let dir = tempfile::tempdir().unwrap();
+        let store = LogStore::new(Wal::open(dir.path(), 1 << 20).unwrap());
+        let (began, late) = (Instant::now(), || Instant::now() + WRITE_TIME_MAX * 2);
+        let (end, ended) = std::sync::mpsc::sync_channel::<()>(0);
+        let write = store.write(move |_| Ok(ended.recv()));
+        let watch = async {
+            assert!(!store.hangs(began) && store.hangs(late()));
+            drop(end);
+        };
+        let (written, ()) = tokio::join!(biased; write, watch);
+        assert!(written.is_ok() && !store.hangs(late()));
+    }
 
     #[tokio::test]
     async fn nothing_is_purged_before_the_state_has_it() {

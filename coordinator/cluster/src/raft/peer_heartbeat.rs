@@ -303,6 +303,7 @@ impl Centre {
             && !self.was_removed(self.id())
             && self.own_space().state != SpaceState::Critical
             && !self.is_out_of_room()
+            && !self.inner.files.log.hangs(Instant::now())
     }
 
     pub(crate) fn own_space(&self) -> Space {

@@ -9,7 +9,7 @@ import { slipsOf } from "./class.mjs";
 import { OwnSystem, generatesClient } from "./connect.mjs";
 import { Examiner, begins, questions } from "./examiner.mjs";
 import { activate } from "./people.mjs";
-import { Candidate, ctl, eventually, file, local } from "./system.mjs";
+import { Candidate, avoidMidnight, ctl, eventually, file, local } from "./system.mjs";
 
 /** The presses and fields from the first sign-in to a planned round, and from a round's page to the next round. */
 const [FIRST_ROUND_MAX, NEXT_ROUND_MAX] = [15, 5];
@@ -154,16 +154,31 @@ async function opensHerCertificate(device, { candidate, code }) {
   });
 }
 
+/** Whatever the teacher's device sends afterwards is a late answer. */
+async function invigilatorHandsIn({ node, candidate }, sitting, code) {
+  const post = async (address, body, token) => {
+    const headers = { "Content-Type": "application/json", ...(token && { Authorization: `Bearer ${token}` }) };
+    const response = await fetch(new URL(address, node), { method: "POST", headers, body: JSON.stringify(body) });
+    const answer = await response.json();
+    assert.ok(response.ok, JSON.stringify(answer));
+    return answer;
+  };
+  const { token } = await post("/hall/sign-in", { name: TRAINERS.Mumbai, code });
+  await post("/hall/api/hand-in", { sitting, candidate: Number(candidate) }, token);
+}
+
 /** Asha enters by the script's link alone. Returns the device of the teacher who has moved back to her district. */
 async function thirdRoundIsSat(device, system, slips, earlier) {
   assert.equal(await system.script("people", list("Mumbai")), "3");
+  await avoidMidnight();
   assert.equal(await system.script("plan", "now"), "3");
   const [mumbai, pune] = [await sittingOf(slips[ASHA], earlier), await sittingOf(slips[SANA], earlier)];
   await (await beginsInBrowser(device, { address: await system.script("link", "3", "MH1") }))();
   await (await begins(slips[SANA], pune, [2, 2]))();
   const mover = new Candidate(slips[ASHA].address, slips[MOVER].candidate, slips[MOVER].code);
   await mover.begin(mumbai, [{ choice: 1 }, { choice: 1 }]);
-  await mover.handIn();
+  const { groups } = await system.asManager("round", "slips", system.programme, 3);
+  await invigilatorHandsIn(mover, mumbai, groups.find(({ district }) => district === "Mumbai").sheets[0].code);
   return mover;
 }
 
@@ -184,7 +199,7 @@ async function ownSystemFollows(device, slips, earlier) {
   const ruled = { MH1: ["2/2", "1/2", "2/2"], MH3: ["2/2", "2/2", "1/2"] };
   const { marks } = await system.copies({ ...ruled, MH2: ["1/2", "1/2", "held-back"] });
 
-  await system.asManager("test", "decide", marks.find(({ status }) => status === "held-back").test, "--count");
+  await system.asManager("test", "decide", marks.find(({ status }) => status === "held-back").test, "--count", "--despite-warning");
   await eventually(async () => assert.equal((await system.asManager("programme", "certificates", "show", programme)).counts.valid, 3));
   const last = await system.copies({ ...ruled, MH2: ["1/2", "1/2", "2/2"] });
   assert.deepEqual(last.certificates.map(({ id }) => id), ["MH1", "MH2", "MH3"]);

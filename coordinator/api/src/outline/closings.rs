@@ -251,13 +251,37 @@ fn title(attention: Attention) -> &'static str {
     }
 }
 
+/// The fields of a difference whose values nobody has typed, so that the console may restate them.
+const UNTYPED_FIELDS: [&str; 9] = [
+    "added time",
+    "closes later by",
+    "district",
+    "districts",
+    "duration",
+    "more time",
+    "opens later by",
+    "paper",
+    "time left at least",
+];
+
 fn difference(row: &DifferenceRow) -> Vec<Line> {
     let subject = match row.candidate {
         Some(number) => words![number, Span::Break, quiet(&row.subject)],
         None => capitalised(&row.subject).into(),
     };
     let touched = (!row.touched.is_empty()).then(|| quiet(first_few(&row.touched, 10)));
-    let changes = people::changes(row.changes.iter().map(|one| [&one.field, &one.old, &one.new]));
+    let changes = Line::stacked(row.changes.iter().map(|one| {
+        if !UNTYPED_FIELDS.contains(&one.field.as_str()) {
+            return people::changes(std::iter::once([&one.field, &one.old, &one.new]));
+        }
+        let old = (!one.old.is_empty()).then(|| words![one.old.as_str(), "→"]);
+        let new = if one.new.is_empty() {
+            "none"
+        } else {
+            one.new.as_str()
+        };
+        words![field_label(&one.field), ":", old, new]
+    }));
     let by = words![&row.by, Span::Break, Span::Time(row.at, None)];
     cells![Line::stacked(cells![subject, touched]), changes, by]
 }

@@ -8,7 +8,7 @@ use crate::NamedCandidates;
 /// A piece of a [`Line`]. Addresses are those of the console's pages.
 #[derive(Debug, Clone)]
 pub enum Span {
-    /// Our own words. The console may put titles in place of the numbers in these and in a `Message`, but in no other span.
+    /// Our own words. The console may put titles in place of the numbers in these, a `Message` and a `Link`, but in no other span.
     Text(String),
     /// A name or title that a user has typed. It may be written from right to left.
     Name(String),

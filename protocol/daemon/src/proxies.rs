@@ -32,6 +32,8 @@ pub enum BadProxy {
     Unreadable(String),
     #[error("`{0}` would let every client choose its own address; name only the proxies")]
     Everybody(String),
+    #[error("`{0}` is an address inside the network {1}; write the address alone, or that network")]
+    Ambiguous(String, IpNet),
 }
 
 impl TrustedProxies {
@@ -104,6 +106,7 @@ impl TryFrom<Vec<String>> for TrustedProxies {
                 .map(|address: IpAddr| IpNet::from(address.to_canonical()));
             match single.or_else(|_| entry.parse::<IpNet>()) {
                 Ok(network) if network.prefix_len() == 0 => Err(BadProxy::Everybody(entry)),
+                Ok(network) if network != network.trunc() => Err(BadProxy::Ambiguous(entry, network.trunc())),
                 Ok(network) => Ok(network),
                 Err(_) => Err(BadProxy::Unreadable(entry)),
             }
@@ -155,7 +158,8 @@ mod tests {
     }
 
     #[test]
-    fn a_name_and_the_whole_internet_are_refused() {
+    fn a_name_a_likely_typo_and_the_whole_internet_are_refused() {
+        assert!(matches!(proxies(&["192.0.2.7/8"]), Err(BadProxy::Ambiguous(..))));
         assert_eq!(proxies(&["nginx"]), Err(BadProxy::Unreadable("nginx".into())));
         assert_eq!(proxies(&["::1", "::/0"]), Err(BadProxy::Everybody("::/0".into())));
     }

@@ -18,11 +18,11 @@ pub(crate) fn add_alarm_sentences(output: &mut dyn Any) {
 pub(crate) fn advice(remedy: &Remedy) -> String {
     let list = |things: &str| format!("parikshactl {things} list shows them");
     match remedy {
-        Remedy::GiveToken => "sign in with parikshactl login NAME. A program gives an approved token, or that of ops.json, as `Authorization: Bearer ...`".into(),
+        Remedy::GiveToken => "sign in with parikshactl login NAME. A program gives an approved token, or that of ops.json, as `Authorization: Bearer ...`. If its token was revoked, make a new one".into(),
 Remedy::SignIn => "the command is parikshactl login NAME".into(),
         Remedy::GiveCode => "give it with --code".into(),
 Remedy::ListAccounts => list("account"),
-Remedy::ListTokens => list("token"),
+Remedy::ListTokens => list("token") + ". For a programme's, give --programme to both commands",
 Remedy::ResetAccount => "the command is parikshactl account reset".into(),
         Remedy::InitCluster => "give pariksha-coordinator init, then run".into(),
         Remedy::CheckStatus => "see `parikshactl status` if it stays so".into(),

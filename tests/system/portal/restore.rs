@@ -34,7 +34,8 @@ pub(super) async fn the_portal_stays_ahead(
         "the restored centre changed the portal"
     );
 
-    // Inviting the portal again makes the centre's file of the board the newer one.
+    // Changing the portal and changing it back makes the centre's file of the board the newer one.
+    ctl(cluster, &format!("portal invite {} --offline", portal.url)).await?;
     ctl(cluster, &format!("portal invite {}", portal.url)).await?;
     until_it_is(cluster, portal, "board.portal", "refused").await?;
 

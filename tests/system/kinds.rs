@@ -55,19 +55,23 @@ async fn browser_answers_every_kind_with_the_keyboard_alone() -> anyhow::Result<
         let found = sign_ins.iter().rfind(|one| one.district == district);
         found.with_context(|| format!("{district} has two candidates"))
     };
-    let (by_keys_in_marathi, restless) = (second("nagpur")?, second("pune")?);
+    let (by_keys_in_english, restless) = (second("nagpur")?, second("pune")?);
 
     let sitting = sitting.to_string();
     let settings = |language| [("PARIKSHA_KINDS", KINDS), ("PARIKSHA_LANGUAGE", language)];
-    let by_keys_twice = async {
+    let with_keys = async {
         let script = "exam/kinds/kinds.mjs";
-        let told = browser::run(&cluster, by_keys, script, &settings("en")).await?;
-        let heard = browser::run(&cluster, by_keys_in_marathi, script, &settings("mr")).await?;
-        anyhow::Ok((told, heard))
+        // This reads each question in English too. Only the long form sits the paper again at an English page.
+        let told = browser::run(&cluster, by_keys, script, &settings("mr")).await?;
+        if !tests::is_full() {
+            return anyhow::Ok((told, None));
+        }
+        let again = browser::run(&cluster, by_keys_in_english, script, &settings("en")).await?;
+        Ok((told, Some(again)))
     };
     // It kills Pune's node, which nobody else needs meanwhile.
     let without_pause = browser::run(&cluster, restless, "exam/kinds/unsent.mjs", &[]);
-    let ((told, heard), unpaused) = tokio::try_join!(by_keys_twice, without_pause)?;
+    let ((told, again), unpaused) = tokio::try_join!(with_keys, without_pause)?;
     let typed = browser::run(&cluster, by_hand, "exam/kinds/typing.mjs", &[]).await?;
     let composed = browser::run(&cluster, in_marathi, "exam/kinds/marathi.mjs", &[]).await?;
     oracle::all_is_delivered(&cluster).await?;
@@ -80,7 +84,9 @@ async fn browser_answers_every_kind_with_the_keyboard_alone() -> anyhow::Result<
     cluster.ctl_with_retry(&["exam", "close", crowd::EXAM]).await?;
     let given = is_held(&cluster, &sitting, by_keys, &told).await?;
     ensure!(given.len() >= 10, "the browser answered only {given:?}");
-    is_held(&cluster, &sitting, by_keys_in_marathi, &heard).await?;
+    if let Some(again) = again {
+        is_held(&cluster, &sitting, by_keys_in_english, &again).await?;
+    }
     is_held(&cluster, &sitting, by_hand, &typed).await?;
     is_held(&cluster, &sitting, restless, &unpaused).await?;
     is_held(&cluster, &sitting, in_marathi, &composed).await?;

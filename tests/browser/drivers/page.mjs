@@ -36,7 +36,10 @@ export async function prepared(context) {
   return context;
 }
 
-const launch = (program, args) => ({ executablePath: program, args: [...ARGS, ...args] });
+/** Two processes fewer to start and to talk to. Chromium reads only the last list of features, so this repeats Playwright's. */
+const IN_ONE_PROCESS = ["--in-process-gpu", "--enable-features=CDPScreenshotNewSurface,NetworkServiceInProcess2"];
+
+const launch = (program, args) => ({ executablePath: program, args: [...ARGS, ...(program === WHOLE ? [] : IN_ONE_PROCESS), ...args] });
 
 /** Collects what a page complains of: errors that nobody caught, and what its security policy forbade. */
 export function listen(page, complaints) {

@@ -42,7 +42,8 @@ async fn join(cluster: &Cluster, invited: &NodeInvitation) -> Result<Node, Strin
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_venue_gets_a_pair_once_and_an_invitation_is_shown_until_it_is_used() {
     let Linked { cluster, .. } = with_venues().await;
-    let made = invite_all(&cluster).await;
+    let mut made = invite_all(&cluster).await;
+    assert!(made.iter_mut().all(|one| std::mem::take(&mut one.changed)));
     let names: BTreeSet<_> = made.iter().map(|one| one.node.as_str()).collect();
     assert_eq!((made.len(), names.len()), (6, 6), "{names:?}");
     assert!(names.contains("pune-modern-college-1") && names.contains("pune-modern-college-2"));

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::Settled;
+use super::settled::Settled;
 use crate::{Download, operation::operations};
 
 operations! {

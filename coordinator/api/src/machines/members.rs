@@ -3,7 +3,7 @@
 use protocol::{ids::CoordinatorId, wire::renewal::RenewalRequest};
 use serde::{Deserialize, Serialize};
 
-use super::Settled;
+use super::settled::Settled;
 use crate::{
     CaState, CoordinatorRow, NodeRenewed, Trusted, UpgradeState, WebChain, WebRow, operation::operations,
 };

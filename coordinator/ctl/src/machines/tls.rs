@@ -6,8 +6,8 @@ use clap::Subcommand;
 use ops_api::{
     CaState, Trusted, ca_mark,
     machines::{
-        Settled,
         members::{FinishCaReplacement, FollowCa, GetCa, RenewNode, ReplaceCa},
+        settled::Settled,
     },
 };
 use papers::plural::counted;

@@ -13,8 +13,8 @@ use link::{Validity, web::WebAuthority};
 use ops_api::{
     WebChain, WebRow,
     machines::{
-        Settled,
         members::{ListWebCertificates, SetWebCertificate},
+        settled::Settled,
     },
 };
 use store::whole_file;

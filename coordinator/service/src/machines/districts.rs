@@ -11,8 +11,8 @@ use lists::application_file::Known;
 use ops_api::{
     DistrictRow, Permission,
     machines::{
-        Settled,
         districts::{AddDistrict, ListDistricts, RenameDistrict},
+        settled::Settled,
     },
 };
 use protocol::ids::DistrictId;

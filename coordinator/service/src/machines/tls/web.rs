@@ -7,8 +7,8 @@ use link::web::{self, Request};
 use ops_api::{
     Alarm, AlarmKind, WebRow,
     machines::{
-        Settled,
         members::{ListWebCertificates, SetWebCertificate},
+        settled::Settled,
     },
 };
 use protocol::{

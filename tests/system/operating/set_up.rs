@@ -322,6 +322,10 @@ pub(super) async fn other_requests_are_refused(desk: &Desk) -> Result<()> {
         );
     }
     desk.has_the_same_files(&files, "a refused command")?;
+    an_invitation_is_replaced_on_request(desk, &other).await
+}
+
+async fn an_invitation_is_replaced_on_request(desk: &Desk, other: &Value) -> Result<()> {
     let new = desk
         .json("parikshactl node invite mumbai-2 --district Mumbai --new")
         .await?;

@@ -170,6 +170,12 @@ impl Spec {
         self.method == Method::Get && self.returns_array && !self.parameters.contains(&"limit")
     }
 
+    /// Reads the undeclared parameters of a whole list. Returns `None` for any other operation.
+    pub fn whole_list_paging(&self, parameters: &Parameters) -> Result<Option<Paging>, BadRequest> {
+        let read = || Paging::new(parameters.get("skip")?, parameters.get("limit")?, usize::MAX);
+        self.is_whole_list().then(read).transpose()
+    }
+
     /// Returns the names of all parameters that a request's query may have.
     pub fn query_parameters(&self) -> Vec<&'static str> {
         let mut names = self.parameters.to_vec();

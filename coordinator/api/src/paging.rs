@@ -8,7 +8,7 @@ use std::{
     marker::PhantomData,
 };
 
-use crate::{BadRequest, Parameters, Spec};
+use crate::BadRequest;
 
 /// The parameters that a whole list takes without declaring them.
 pub(crate) const PARAMETERS: [&str; 2] = ["skip", "limit"];
@@ -34,12 +34,6 @@ impl Paging {
                 limit,
             }),
         }
-    }
-
-    /// Reads the undeclared parameters of a whole list. Returns `None` for any other operation.
-    pub fn for_whole_list(spec: Spec, parameters: &Parameters) -> Result<Option<Self>, BadRequest> {
-        let read = || Self::new(parameters.get("skip")?, parameters.get("limit")?, usize::MAX);
-        spec.is_whole_list().then(read).transpose()
     }
 
     /// Returns the rows of the page.

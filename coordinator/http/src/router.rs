@@ -17,8 +17,8 @@ use axum::{
 use daemon::blocking::blocking_stream;
 use futures::future::BoxFuture;
 use ops_api::{
-    CA_HEADER, COORDINATORS_HEADER, Download, Method, Output, Paging, Parameters, Permission, Reply, Spec,
-    Visit, ZONE_HEADER, download::JSON, dry_run, operations,
+    CA_HEADER, COORDINATORS_HEADER, Download, Method, Output, Parameters, Permission, Reply, Spec, Visit,
+    ZONE_HEADER, download::JSON, dry_run, operations,
 };
 use service::{Caller, Credentials, Handler, Service, ServiceError};
 
@@ -75,7 +75,7 @@ impl<O: Handler> Visit<O> for Routes {
             is_dry_run: false,
             call: |service, caller, parameters, body| {
                 Box::pin(async move {
-                    let paging = Paging::for_whole_list(O::SPEC, &parameters)?;
+                    let paging = O::SPEC.whole_list_paging(&parameters)?;
                     let mut output = service.call(caller, O::decode(&parameters, body)?).await?;
                     if let Some(paging) = paging {
                         output = O::cut(output, paging);

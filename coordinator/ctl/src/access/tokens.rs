@@ -25,7 +25,7 @@ const NEVER_OVERWRITTEN: &str = ", and a token is never written over another fil
 pub(crate) enum TokenCommand {
     /// Lists the tokens; an examiner gets her own
     List {
-        /// Those of this programme, which a manager sees only with this
+        /// Lists this programme's tokens instead of your own
         #[arg(long)]
         programme: Option<String>,
     },
